@@ -54,7 +54,7 @@ func putBack(n host.Node, c host.ManifestCopy) checks.Remedy {
 		Title:  fmt.Sprintf("put back the manifest of %s from %s", c.Pod, c.Path),
 		Action: &edit.File{Kind: edit.Manifest, Name: c.Pod, Changes: []edit.Change{{Op: edit.PutBack, Name: c.Path}}, Revert: revert},
 		Where:  effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest,
-		Cost: effect.Cost{Confined: true, Undo: effect.Journal},
+		Cost: effect.Cost{Confined: true, Undo: effect.Journal, GivesUp: putback.UnknownChanges},
 	}
 	_, hasAPIServer := n.Manifest(host.APIServer)
 	if broken, isBroken := n.Manifest(c.Role); isBroken {

@@ -66,7 +66,7 @@ type Node struct {
 	Recovery     *unfinished.State    `json:"recovery,omitempty"` // nil in captures of earlier releases
 	Edits        *Edits               `json:"edits,omitempty"`    // nil there too, and without root
 
-	// KubeletVersion is that of the installed kubelet. It is read only if a manifest has References, and may be empty.
+	// KubeletVersion is that of the installed kubelet. It is read only if a manifest is lost or has References, and may be empty.
 	KubeletVersion string `json:"kubeletVersion,omitempty"`
 	// CgroupVersion is 1, which includes the hybrid layout, or 2. It is 0 if unknown, as in older captures.
 	CgroupVersion int `json:"cgroupVersion,omitempty"`

@@ -1,12 +1,16 @@
 package edit
 
-import "github.com/ktriage/ktriage/collectors/host"
+import (
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/host"
+)
 
 // ComponentConfig is the kind of an edit of a file that a flag of a static pod names, such as an audit policy. The edit's Name is
 // that pod. Only ktriage fix revert makes such an edit.
 const ComponentConfig Kind = "component-config"
 
-// Replace gives the file Name a whole other content, whose digest is Value. It is the only change of its edit, and
+// Replace repairs the file Name from another content, whose digest is Value. It is the only change of its edit, and
 // Revert.Replacement says where the content is.
 const Replace Op = "replace"
 
@@ -26,4 +30,8 @@ type Replacement struct {
 	// ktriage fix revert fills in Text.
 	IsRemote bool
 	Text     string
+	// Saved is when the content was copied or last seen to work, if that is known.
+	Saved time.Time `json:",omitzero"`
+	// Error is the last error of the file's reader. It tells the faulty lines from other changes.
+	Error string `json:",omitempty"`
 }

@@ -160,7 +160,7 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
 		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
-		ChangedFiles: r.ChangedFiles(),
+		ChangedFiles: filecopy.Read(r.Viewpoints()).Restorable(r.ChangedFiles(), env.texts().read),
 		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(),
 	}
 }

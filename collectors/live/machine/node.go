@@ -46,9 +46,6 @@ func (s *Source) readNode() host.Node {
 	}
 	s.processes(&n)
 	s.manifests(&n)
-	if s.config.Root == "" && slices.ContainsFunc(n.Manifests, func(m host.Manifest) bool { return m.References != "" }) {
-		n.KubeletVersion = kubeletVersion("/usr/bin/kubelet", "/usr/local/bin/kubelet") // not PATH: this runs as root
-	}
 	if addrs, err := net.InterfaceAddrs(); err == nil {
 		for _, a := range addrs {
 			if ip, ok := a.(*net.IPNet); ok {
@@ -63,6 +60,10 @@ func (s *Source) readNode() host.Node {
 		n.Missed = slices.DeleteFunc(n.Missed, func(m host.Missed) bool { return m.What == "manifests" && m.Reason == collectors.Absent })
 	}
 	s.findManifestCopies(&n)
+	hasReferences := slices.ContainsFunc(n.Manifests, func(m host.Manifest) bool { return m.References != "" })
+	if s.config.Root == "" && (hasReferences || n.CopiesSearched) {
+		n.KubeletVersion = kubeletVersion("/usr/bin/kubelet", "/usr/local/bin/kubelet") // not PATH: this runs as root
+	}
 	if _, isPod := n.Manifest(host.APIServer); isPod && n.Flag(host.APIServer, "encryption-provider-config", "") == "" {
 		n.UnusedEncryption = s.encryptionFiles()
 	}

@@ -11,12 +11,13 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
+	"github.com/ktriage/ktriage/internal/model/putback"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
-// Replace returns the remedy that gives a whole file its good version.
+// Replace returns the remedy that repairs a file from its good version.
 func Replace(x filecopy.Change) checks.Remedy {
-	replacement := &edit.Replacement{Type: x.Type}
+	replacement := &edit.Replacement{Type: x.Type, Saved: x.Good.Healthy, Error: x.Error}
 	revert := &edit.Revert{
 		Found: []string{x.Path + "=" + x.Digest}, Replicas: x.Good.Nodes, Replacement: replacement,
 		Modified: map[string]map[string]time.Time{x.Node: {x.Path: x.Modified}},
@@ -46,11 +47,22 @@ func Replace(x filecopy.Change) checks.Remedy {
 		revert.Source, replacement.IsRemote = checks.List(x.Good.Nodes, 3), true
 		r.Title = fmt.Sprintf("copy %s from %s", x.Path, x.Good.Nodes[0])
 	case filecopy.Backup:
+		if x.Backup != nil {
+			replacement.Saved = x.Backup.Saved
+		}
 		revert.Source, replacement.Backup = "the backup "+x.Good.Description, x.Good.Description
 		r.Title = fmt.Sprintf("restore %s from the backup %s", x.Path, x.Good.Description)
 	case filecopy.Correction:
 		revert.Source = "the file itself, with its syntax corrected"
 		r.Title = x.Good.Description + " of " + x.Path
+	}
+	switch {
+	case x.Good.Source == filecopy.Correction:
+	case x.Missing || x.Digest == host.TextDigest(nil):
+		r.Cost.GivesUp = putback.UnknownChanges
+	default:
+		r.Title = fmt.Sprintf("restore the faulty lines of %s from %s", x.Path, revert.Source)
+		r.Cost.GivesUp = "any later edit of those lines"
 	}
 	switch {
 	case x.Missing && x.Type == host.ManifestFile: // a restore by hand begins by moving these away

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
@@ -76,7 +77,7 @@ func (x Situation) replaceSteps(f filecopy.Change, p diagnose.Problem) []advice.
 
 // supersedes reports whether a file's good version is a better first repair than the problem's own. That is so if the problem is a
 // change of that file, and its own repair is by hand or has only a default to go back to. It is also so if the file cannot be loaded,
-// and the own repair edits nothing, as a restart does.
+// and the own repair edits nothing, as a restart does, or puts back a copy. Package filecopy has preferred the good version to such copies.
 func supersedes(f filecopy.Change, steps []advice.Step, p diagnose.Problem) bool {
 	if s, isChange := setup.SuspectOf(p.Root); isChange {
 		if s.File == "" && s.Edit == setup.Removed { // the setting went with its file
@@ -85,5 +86,10 @@ func supersedes(f filecopy.Change, steps []advice.Step, p diagnose.Problem) bool
 		return cmp.Or(s.File, s.Setting) == f.Path && (!advice.StartsWithCommand(steps) || p.Root.Has(condition.Inferred))
 	}
 	first := slices.IndexFunc(steps, func(s advice.Step) bool { return s.Role == checks.Repair })
-	return f.IsFaulty() && stopsReader(f, p) && first >= 0 && steps[first].Action == nil
+	return f.IsFaulty() && stopsReader(f, p) && first >= 0 && (steps[first].Action == nil || putsBack(steps[first]))
+}
+
+func putsBack(s advice.Step) bool {
+	file, isFile := s.Action.(*edit.File)
+	return isFile && slices.ContainsFunc(file.Changes, func(c edit.Change) bool { return c.Op == edit.PutBack })
 }

@@ -57,7 +57,7 @@ func TestALinkedFileIsRestoredFirst(t *testing.T) {
 		own := advice.Step{What: "own", Role: checks.Repair}
 		own.Line.Text = tt.command
 		steps, _ := Run{Snapshot: snapshot, ChangedFiles: tt.files}.Of(problem.Root).WithSettingReverted([]advice.Step{own}, problem)
-		if first := steps[0]; !slices.Equal(first.Place.Nodes, tt.want) || strings.HasPrefix(first.What, "restore "+file) != (tt.want != nil) {
+		if first := steps[0]; !slices.Equal(first.Place.Nodes, tt.want) || strings.HasPrefix(first.What, "restore the faulty lines of "+file) != (tt.want != nil) {
 			t.Errorf("%s: got %q on %v first, want a restore on %v", name, first.What, first.Place.Nodes, tt.want)
 		}
 	}

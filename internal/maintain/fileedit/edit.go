@@ -22,7 +22,9 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -35,6 +37,7 @@ type Edit struct {
 	node       *Node
 	after      map[string][]byte // by file; nil if it is removed
 	notes      []string
+	mirror     *restore.Mirror // of a manifest that is repaired; may be nil
 	undo       bool            // it was opened from the journal,
 	unfinished bool            // and was killed
 	before     view            // at the last preview
@@ -54,7 +57,7 @@ type Edit struct {
 	args  map[txn.Direction][]string // of the kubelet, if its service is edited and its files show them
 
 	// These are set by withRunningKubelet.
-	loaded       map[txn.Direction]settings
+	loaded       map[txn.Direction]filesettings.Values
 	kubeletMinor int
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -35,7 +36,7 @@ func checkMember(old, pod *content.Pod) error {
 		return usererr.Hint(fmt.Errorf("%s would change, which could start etcd on other data or in another cluster", what),
 			"to rebuild a member, use ktriage fix etcd-member-replace; to restore a snapshot, ktriage etcd restore-runbook")
 	}
-	for _, change := range changesBetween(podSettings(old), podSettings(pod)) {
+	for _, change := range filesettings.Changes(filesettings.OfPod(old), filesettings.OfPod(pod)) {
 		if setup.HazardOf(condition.Etcd, change).Guard == setup.SameMember {
 			return refuse(change.Setting)
 		}
@@ -67,7 +68,7 @@ func checkVersion(old, pod *content.Pod) error {
 }
 
 // setting returns the value that a pod's program gets for a flag.
-func setting(pod *content.Pod, flag string) string { return flagsOf(pod)[flag] }
+func setting(pod *content.Pod, flag string) string { return filesettings.Flags(pod)[flag] }
 
 // storage maps etcd's directories, and the mounts below them, to the node's.
 func storage(pod *content.Pod) map[string]string {

@@ -35,7 +35,7 @@ func (e *Edit) checkUnusedPath(change setup.Change, d txn.Direction) error {
 		}
 		return nil
 	}
-	pod := e.podOrUntabbed(d)
+	pod := e.comparedPod(d)
 	for value := range strings.SplitSeq(setting(pod, strings.TrimPrefix(change.Setting, "--")), ",") {
 		if value = strings.TrimPrefix(value, "file://"); !path.IsAbs(value) {
 			value = path.Join("/", pod.Container().WorkingDir, value)

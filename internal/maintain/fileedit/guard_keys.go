@@ -91,8 +91,8 @@ func (c encryptionConfig) hasValidKeys() bool {
 
 // checkKeepsKeys requires every provider and key of the present encryption configuration in the new one.
 func (e *Edit) checkKeepsKeys(ctx context.Context, d txn.Direction) error {
-	present, knowsPresent := e.node.encryptionConfigOf(e.podOrUntabbed(!d))
-	next, starts := e.node.encryptionConfigOf(e.podOrUntabbed(d))
+	present, knowsPresent := e.node.encryptionConfigOf(e.comparedPod(!d))
+	next, starts := e.node.encryptionConfigOf(e.comparedPod(d))
 	switch {
 	case !starts: // so it writes nothing
 		return nil
@@ -101,7 +101,7 @@ func (e *Edit) checkKeepsKeys(ctx context.Context, d txn.Direction) error {
 	case !knowsPresent: // the repair of a wrong path
 		return nil
 	}
-	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, e.podOrUntabbed(d))
+	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, e.comparedPod(d))
 	for _, entry := range slices.Concat(present.Resources, next.Resources) {
 		for _, resource := range entry.Resources {
 			kept := next.decrypters(resource)

@@ -63,6 +63,11 @@ func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
 func (e *Edit) checkRestart(ctx context.Context, d txn.Direction) error {
 	switch reader := e.before[e.Entry.Program]; {
 	case d == txn.Forward && e.before.role(e.Pod) == host.APIServer && (!e.before[e.Pod].ok() || e.pod(!d) == nil):
+		if e.replacesUnloadable(d) {
+			if err := e.node.checkReadsSecrets(ctx, e.pod(d)); err != nil {
+				return err
+			}
+		}
 		return e.checkStoreBeforeStart(ctx, e.node.storeOf(e.pod(d)))
 	case d == txn.Forward && e.Kind == edit.ComponentConfig && reader.pod != nil && reader.pod.Role() == host.APIServer && !reader.ok():
 		return e.checkStoreBeforeStart(ctx, e.node.storeOf(reader.pod))

@@ -23,6 +23,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -38,7 +39,7 @@ type store struct {
 }
 
 func (n *Node) storeOf(apiServer *content.Pod) store {
-	flags := flagsOf(apiServer)
+	flags := filesettings.Flags(apiServer)
 	file := func(flag string) string {
 		if flags[flag] == "" {
 			return ""
@@ -56,7 +57,7 @@ func (n *Node) storeOf(apiServer *content.Pod) store {
 }
 
 // read calls f with a client of the store's servers.
-func (s store) read(ctx context.Context, f func(context.Context, clientv3.KV) error) (err error) {
+func (s store) read(ctx context.Context, f func(context.Context, *clientv3.Client) error) (err error) {
 	config := clientv3.Config{Endpoints: s.servers, Logger: zap.NewNop()}
 	if !s.tls.Empty() || s.tls.TrustedCAFile != "" {
 		if config.TLS, err = s.tls.ClientConfig(); err != nil {
@@ -82,7 +83,7 @@ type witness struct {
 
 // holds returns errOtherData if the store lacks a witness.
 func (s store) holds(ctx context.Context, witnesses []witness) error {
-	return s.read(ctx, func(ctx context.Context, kv clientv3.KV) error {
+	return s.read(ctx, func(ctx context.Context, kv *clientv3.Client) error {
 		for _, w := range witnesses {
 			key := path.Join(s.prefix, w.key)
 			reply, err := kv.Get(ctx, key)
@@ -113,7 +114,7 @@ var userResources = []string{"deployments", "daemonsets", "statefulsets", "secre
 // latestWitness returns the Lease that was renewed last, which tells a store from a restored copy of it.
 // It returns none for a store that nobody has used, such as one under a mistyped prefix.
 func (s store) latestWitness(ctx context.Context) (latest []witness, err error) {
-	err = s.read(ctx, func(ctx context.Context, kv clientv3.KV) error {
+	err = s.read(ctx, func(ctx context.Context, kv *clientv3.Client) error {
 		for _, resource := range userResources {
 			reply, err := kv.Get(ctx, path.Join(s.prefix, resource)+"/", clientv3.WithPrefix(), clientv3.WithLimit(1))
 			if err != nil {
@@ -165,7 +166,7 @@ func (e *Edit) witnesses(ctx context.Context, present store, isOwnMember bool) (
 
 // checkSameStore reads each new etcd server as the API server would, and requires the cluster's objects there.
 func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
-	from, to := e.podOrUntabbed(!d), e.podOrUntabbed(d)
+	from, to := e.comparedPod(!d), e.comparedPod(d)
 	present, next := e.node.storeOf(from), e.node.storeOf(to)
 	keepsPrefix := present.prefix == next.prefix
 	added := slices.DeleteFunc(slices.Clone(next.servers), func(server string) bool { return keepsPrefix && slices.Contains(present.servers, server) })

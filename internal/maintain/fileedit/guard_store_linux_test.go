@@ -3,6 +3,7 @@
 package fileedit
 
 import (
+	"context"
 	"net/url"
 	"regexp"
 	"testing"
@@ -94,4 +95,27 @@ func TestAnAPIServerKeepsItsObjects(t *testing.T) {
 		r.fails(r.fix("manifest kube-apiserver --remove-flag etcd-prefix --set-flag authorization-mode=RBAC"), "NOT restored: with this change of --etcd-prefix")
 		r.fails(r.undo(), "it lacks /typo/leases")
 	})
+}
+
+func TestWhatLastRanIsReadFromEtcd(t *testing.T) {
+	tier.Need(t, tier.Etcd)
+	const pod = "/registry/pods/kube-system/a"
+	server, _ := startEtcd(t, pod, "old", pod, "new", "/registry/secrets/b", "old", "/registry/secrets/a", "new")
+	s := store{servers: []string{server}, prefix: "/registry"}
+	if got := string(s.newestSecret(t.Context())); got != "new" {
+		t.Errorf("got the Secret %q, want new", got)
+	}
+	if got := string(s.lastValue(t.Context(), "pods/kube-system/a")); got != "new" {
+		t.Errorf("got the pod %q, want new", got)
+	}
+	err := s.read(t.Context(), func(ctx context.Context, client *clientv3.Client) error {
+		deleted, err := client.Delete(ctx, pod)
+		if err == nil {
+			_, err = client.Compact(ctx, deleted.Header.Revision-1, clientv3.WithCompactPhysical())
+		}
+		return err
+	})
+	if got := string(s.lastValue(t.Context(), "pods/kube-system/a")); err != nil || got != "new" {
+		t.Errorf("got the deleted pod %q (%v), want new", got, err)
+	}
 }

@@ -34,8 +34,14 @@ func (r risk) String() string {
 // risks looks up what a write in a direction changes.
 func (e *Edit) risks(d txn.Direction) (risks []risk) {
 	changes := slices.Concat(e.changes(d), e.indirectChanges(d), e.unloadedChanges(d))
+	for _, change := range e.changesSinceLastRun(d) {
+		if !slices.Contains(changes, change) {
+			changes = append(changes, change)
+		}
+	}
 	for _, reader := range e.readers(e.before) {
 		program := condition.Program(e.before.role(reader))
+		risks = append(risks, e.risksAgainstDefaults(program, d)...)
 		for _, change := range changes {
 			change.Minor = e.kubeletMinor
 			if hazard := setup.HazardOf(program, change); hazard.Harm != setup.Harmless {
@@ -74,7 +80,7 @@ func (e *Edit) checkHazards(ctx context.Context, d txn.Direction) (warnings []st
 		if err := e.checkGuard(ctx, r, d); err != nil {
 			refusal = cmp.Or(refusal, usererr.Hint(fmt.Errorf("%s: %w", r, err), cmp.Or(usererr.HintOf(err), byHand)))
 			losesKeys = losesKeys || r.Guard == setup.KeepsKeys
-		} else if r.Guard == setup.Warn || r.Guard == setup.Drained {
+		} else if r.Guard == setup.Warn || r.Guard == setup.Drained || (r.Guard == setup.TrustsAPIServer && r.From != "") {
 			warnings = append(warnings, "WARNING: "+r.String())
 		}
 	}
@@ -106,6 +112,8 @@ func (e *Edit) checkGuard(ctx context.Context, r risk, d txn.Direction) error {
 		return e.checkUnusedPath(r.Change, d)
 	case setup.Drained:
 		return e.checkDrained(ctx, r)
+	case setup.TrustsAPIServer:
+		return e.checkTrustsAPIServer(d)
 	case setup.NodesReady:
 		return e.checkNodesReady(ctx)
 	}

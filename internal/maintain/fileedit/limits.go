@@ -33,7 +33,7 @@ type limitCheck struct {
 // checkLimits refuses a limit below present use. It also says which limits could not be compared, and why.
 func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (unmeasured []string, refusal error) {
 	var checks []limitCheck
-	switch from, to := e.podOrUntabbed(!d), e.podOrUntabbed(d); {
+	switch from, to := e.comparedPod(!d), e.comparedPod(d); {
 	case e.restartsKubelet():
 		checks = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d), e.workingSetLimit(d))
 	case e.Kind == edit.Manifest && from != nil && to != nil:

@@ -68,7 +68,7 @@ func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) s
 	if o, found := e.node.kubeletOverride(e.kubeletArgs(d), name); found {
 		return o.value
 	}
-	if field == evictionHard && (!file.has(field) || file["mergeDefaultEvictionSettings"] == "true") {
+	if field == evictionHard && (!file.Has(field) || file["mergeDefaultEvictionSettings"] == "true") {
 		return cmp.Or(file[name], setup.Unset(condition.Kubelet, name))
 	}
 	return file[name]

@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
 )
 
 func (e *Edit) restartsKubelet() bool { return slices.Contains(e.readers(e.before), kubelet) }
@@ -29,10 +29,10 @@ func (e *Edit) withRunningKubelet(ctx context.Context, d txn.Direction) *Edit {
 	file, err := os.Stat(e.node.resolve(e.node.kubeletConfig))
 	switch started := e.node.kubeletStarted; {
 	case !e.before[kubelet].ok():
-		compared.loaded = map[txn.Direction]settings{!d: {}}
+		compared.loaded = map[txn.Direction]filesettings.Values{!d: {}}
 	case err == nil && !started.IsZero() && file.ModTime().After(started.Add(startTimeError)):
 		running, _ := api.KubeletConfig(ctx)
-		compared.loaded = map[txn.Direction]settings{!d: documentSettings(running)}
+		compared.loaded = map[txn.Direction]filesettings.Values{!d: filesettings.OfDocument(running)}
 	}
 	return &compared
 }
@@ -41,21 +41,18 @@ func (e *Edit) withRunningKubelet(ctx context.Context, d txn.Direction) *Edit {
 const startTimeError = 2 * time.Second
 
 // kubeletSettings returns the kubelet's configuration with the content of a direction.
-func (e *Edit) kubeletSettings(d txn.Direction) settings {
+func (e *Edit) kubeletSettings(d txn.Direction) filesettings.Values {
 	if loaded, differs := e.loaded[d]; differs {
 		return loaded
 	}
 	if e.Kind == edit.KubeletConfig {
-		if fix, ok := syntaxfix.Correct(syntaxfix.YAML, e.effective(d)); ok { // the kubelet may have run with these before the error was made
-			return documentSettings(fix.Text)
-		}
 		return e.settings(d)
 	}
 	if args, isKnown := e.args[d]; isKnown {
 		return e.node.kubeletFile(args)
 	}
 	text, _ := e.node.read(e.node.kubeletConfig) // without it, the defaults hold
-	return documentSettings(text)
+	return filesettings.OfDocument(text)
 }
 
 // unloadedChanges returns the values that the file had before the edit, and that the running kubelet lacks.
@@ -64,7 +61,7 @@ func (e *Edit) unloadedChanges(d txn.Direction) []setup.Change {
 		return nil
 	}
 	own := e.changes(d)
-	return slices.DeleteFunc(changesBetween(e.loaded[!d], e.kubeletSettings(d)), func(change setup.Change) bool {
+	return slices.DeleteFunc(filesettings.Changes(e.loaded[!d], e.kubeletSettings(d)), func(change setup.Change) bool {
 		_, isOverridden := e.node.kubeletOverride(e.kubeletArgs(d), change.Setting)
 		isEdited := slices.ContainsFunc(own, func(c setup.Change) bool { return c.Setting == change.Setting })
 		return isEdited || isOverridden || setup.LeavesDefault(change.Setting, change.To)

@@ -46,11 +46,16 @@ type Node struct {
 	systemctl    func(context.Context, ...string) (string, error)
 
 	unitJournal func(ctx context.Context, unit string) []byte
+
+	// These read etcd.
+	lastValue    func(s store, ctx context.Context, key string) []byte
+	newestSecret func(s store, ctx context.Context) []byte
 }
 
 // Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
 func Inspect(root string) *Node {
 	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl, unitJournal: unitJournal}
+	n.lastValue, n.newestSecret = store.lastValue, store.newestSecret
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
 	n.setKubeletArgs(n.found.Args(host.Kubelet))
 	for _, process := range n.found.Of(host.Kubelet) {

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -46,7 +47,7 @@ func (n *Node) kubeletOverride(args []string, field string) (o override, found b
 		_ = fs.WalkDir(os.DirFS(n.resolve(dir)), ".", func(name string, _ fs.DirEntry, err error) error {
 			if file := path.Join(dir, name); err == nil && path.Ext(file) == ".conf" {
 				text, _ := n.read(file)
-				if value, isSet := documentSettings(text)[field]; isSet {
+				if value, isSet := filesettings.OfDocument(text)[field]; isSet {
 					o, found = override{"the drop-in " + file, value}, true
 				}
 			}

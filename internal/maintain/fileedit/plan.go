@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -217,6 +218,9 @@ func (e *Edit) planManifest(ctx context.Context, f *edit.File) error {
 		}
 	}
 	e.Pod, e.Main, e.Running = f.Name, files[main].path, was.path
+	if !restore.IsLoadable(host.ManifestFile, was.content) {
+		e.mirror = n.findMirror(ctx, pod)
+	}
 	if main != source {
 		e.notes = append(e.notes, fmt.Sprintf("the kubelet runs %s, so %s takes its content", from.path, e.Main))
 	}

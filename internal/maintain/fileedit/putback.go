@@ -7,8 +7,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
@@ -18,9 +18,8 @@ import (
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/putback"
-	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -32,7 +31,7 @@ func putsBack(f *edit.File) bool {
 }
 
 // planPutBack plans to write a copy in place of a manifest that is missing or cannot be parsed. The copy stays where it is.
-func (e *Edit) planPutBack(_ context.Context, f *edit.File) error {
+func (e *Edit) planPutBack(ctx context.Context, f *edit.File) error {
 	if len(f.Changes) > 1 {
 		return errors.New("a manifest cannot be put back and changed in one edit")
 	}
@@ -43,7 +42,7 @@ func (e *Edit) planPutBack(_ context.Context, f *edit.File) error {
 	} else if found {
 		e.Main = broken.Path
 	}
-	text, err := n.readCopy(host.Role(f.Name), e.Copy)
+	text, saved, err := n.readCopy(host.Role(f.Name), e.Copy)
 	if err != nil {
 		return err
 	}
@@ -54,71 +53,46 @@ func (e *Edit) planPutBack(_ context.Context, f *edit.File) error {
 	if other, _ := content.ParsePod(before); other != nil && other.Name != f.Name {
 		return fmt.Errorf("%s defines the pod %s, and would be overwritten", e.Main, other.Name)
 	}
-	copied, _ := content.ParsePod(text) // readCopy has parsed it
-	if err := checkKeptFlags(before, copied); err != nil {
+	e.Running, e.notes = e.Main, []string{"leaves " + e.Copy + " where it is"}
+	r := replacement{file: e.Main, fileType: host.ManifestFile, before: before, after: text}
+	if err := e.narrow(ctx, &r, restore.Request{Role: host.Role(f.Name), Saved: saved}); err != nil {
 		return usererr.Hint(fmt.Errorf("%s must not replace %s: %w", e.Copy, e.Main, err), "correct "+e.Main+" by hand")
 	}
-	e.Running, e.notes = e.Main, []string{"copies " + e.Copy + ", which stays where it is"}
-	return e.add(e.Main, before, text)
-}
-
-var flagWithValue = lazyregexp.New(`(?m)^[^#\n]*?--([\w-]+)=([^\s"']+)`)
-
-// checkKeptFlags compares a copy with the flags in the text of a broken manifest. It refuses a difference on which data or
-// credentials may depend, or that would open the cluster.
-func checkKeptFlags(broken []byte, copied *content.Pod) error {
-	program := condition.Program(copied.Role())
-	for _, m := range flagWithValue().FindAllStringSubmatch(string(broken), -1) {
-		change := setup.Change{Setting: "--" + m[1], From: m[2], To: copied.Flag(m[1])}
-		isKept := change.To == change.From || slices.Contains(strings.Split(change.To, ","), change.From)
-		if err := checkRevertible(program, change, copied.Flag); err != nil && !isKept {
-			return err
-		}
+	// Both have been parsed before. Only the copy's data directory is known to be the current one.
+	copied, _ := content.ParsePod(text)
+	pod, _ := content.ParsePod(r.after)
+	if err := checkMember(copied, pod); err != nil {
+		return err
 	}
-	return nil
-}
-
-// checkRevertible refuses the change of a flag that another version of a manifest makes. flag returns that version's flags.
-func checkRevertible(program condition.Program, change setup.Change, flag func(name string) string) error {
-	difference := fmt.Sprintf("it lacks %s=%s", change.Setting, change.From)
-	if change.From == "" {
-		difference = "it adds " + change.Setting
-	}
-	switch dependents := setup.DependencyOf(program, change).Dependents; {
-	case dependents != "" && change.From != "":
-		return fmt.Errorf("%s, and %s may depend on it", difference, dependents)
-	case setup.Opens(program, change, flag):
-		return fmt.Errorf("%s, which would leave the cluster less protected", difference)
-	}
-	return nil
+	return e.add(e.Main, before, r.after)
 }
 
 // readCopy returns the content of a copy that the node's own search finds, unless it is unsafe to run.
-func (n *Node) readCopy(r host.Role, file string) ([]byte, error) {
+func (n *Node) readCopy(r host.Role, file string) (text []byte, modified time.Time, err error) {
 	copies := n.found.CopiesOf(r)
 	i := slices.IndexFunc(copies, func(c host.ManifestCopy) bool { return c.Path == file })
 	if i < 0 {
-		return nil, usererr.Hint(fmt.Errorf("%s is not among this node's copies of the %s manifest", file, r), "run ktriage doctor again")
+		return nil, modified, usererr.Hint(fmt.Errorf("%s is not among this node's copies of the %s manifest", file, r), "run ktriage doctor again")
 	}
-	text, modified, err := trusted.Read(n.resolve(file), n.resolve(unfinished.ConfigDir), maxManifestSize)
+	text, modified, err = trusted.Read(n.resolve(file), n.resolve(unfinished.ConfigDir), maxManifestSize)
 	if err != nil {
-		return nil, err
+		return nil, modified, err
 	}
 	if !modified.Equal(copies[i].Modified) {
-		return nil, fmt.Errorf("%s: %w", file, txn.ErrChanged)
+		return nil, modified, fmt.Errorf("%s: %w", file, txn.ErrChanged)
 	}
 	pod, err := content.ParsePod(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, modified, fmt.Errorf("%s: %w", file, err)
 	}
 	obstacle := putback.Obstacle(n.found, copies[i])
 	if obstacle == "" && r == host.Etcd {
 		obstacle = n.otherDataVersion(pod)
 	}
 	if obstacle != "" {
-		return nil, usererr.Hint(fmt.Errorf("%s must not be put back: %s", file, obstacle), "correct the copy, and run ktriage doctor again")
+		return nil, modified, usererr.Hint(fmt.Errorf("%s must not be put back: %s", file, obstacle), "correct the copy, and run ktriage doctor again")
 	}
-	return text, nil
+	return text, modified, nil
 }
 
 // otherDataVersion describes a difference between the minor versions of an etcd pod and of its data, or returns "".

@@ -5,24 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
-	"strings"
 
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
-	"github.com/ktriage/ktriage/internal/model/putback"
-	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -32,25 +25,18 @@ type replacement struct {
 	file          string
 	fileType      host.FileType
 	before, after []byte
-	isCorrection  bool // after is before with its syntax corrected, so no setting changes
+	isCorrection  bool // after is before with its syntax corrected
 }
 
-// planReplace plans to give one file a whole other content. The guards then compare the two contents, as for any edit.
-func (e *Edit) planReplace(_ context.Context, f *edit.File) error {
+// planReplace plans to correct one file, or to repair it from a copy. The guards then compare the two contents, as for any edit.
+func (e *Edit) planReplace(ctx context.Context, f *edit.File) error {
 	r, err := e.node.readReplacement(f)
 	if err != nil {
 		return err
 	}
-	if loss := checkKeptSettings(r); loss != nil {
-		fix, ok := harmlessCorrection(r)
-		if !ok {
-			return refuseReplacement(r, loss)
-		}
-		r.after, r.isCorrection = fix.Text, true
-		e.notes = []string{
-			fmt.Sprintf("does not use the content from %s: %s", f.Revert.Source, redact.Text(loss.Error())),
-			"corrects only the syntax instead: " + fix.Description,
-		}
+	source := f.Revert.Replacement
+	if err := e.narrow(ctx, &r, restore.Request{Role: host.Role(f.Name), Saved: source.Saved, Error: source.Error}); err != nil {
+		return usererr.Hint(fmt.Errorf("%s is not replaced: %w", r.file, err), "correct the file by hand; the earlier content is in "+placeOfCopy(f))
 	}
 	e.Entry.Kind, e.Main, e.Running = journal.Revert, r.file, r.file
 	switch {
@@ -71,24 +57,38 @@ func (e *Edit) planReplace(_ context.Context, f *edit.File) error {
 	return e.addReplacement(f, r)
 }
 
-// harmlessCorrection corrects the present content, unless one of its differences from the new content needs a guard. The program may
-// never have run with those. For example, it returns a file that turns readOnlyPort off, but not one with another cgroupDriver.
-func harmlessCorrection(r replacement) (syntaxfix.Fix, bool) {
-	format, _ := content.FormatOf(r.fileType)
-	fix, ok := syntaxfix.Correct(format, r.before)
-	good, _ := content.ParsePod(r.after)
-	corrected, _ := content.ParsePod(fix.Text)
-	var program condition.Program
-	var changes []setup.Change
-	switch {
-	case ok && r.fileType == host.KubeletFile:
-		program, changes = condition.Kubelet, changesBetween(documentSettings(r.after), documentSettings(fix.Text))
-	case ok && good != nil && corrected != nil && !changesMinorVersion(good, corrected):
-		program, changes = condition.Program(good.Role()), changesBetween(podSettings(good), podSettings(corrected))
-	default:
-		return fix, false
+// placeOfCopy says where the operator finds the content that a replacement uses.
+func placeOfCopy(f *edit.File) string {
+	if len(f.Revert.Replicas) > 0 {
+		return "the same file on " + f.Revert.Replicas[0]
 	}
-	return fix, !slices.ContainsFunc(changes, func(change setup.Change) bool { return !setup.IsSafeToRevert(program, change) })
+	return cmp.Or(f.Revert.Replacement.Backup, "healthy/files/"+f.Changes[0].Value+" in ktriage's state directory, where doctor ran")
+}
+
+// narrow reduces a replacement to what repairs the file, and refuses one that would lose a setting that must stay.
+func (e *Edit) narrow(ctx context.Context, r *replacement, request restore.Request) error {
+	request.Type, request.Present, request.Copy, request.Node = r.fileType, r.before, r.after, e.node.found
+	copied, _ := content.ParsePod(r.after)
+	if copied != nil {
+		e.mirror = e.node.findMirror(ctx, copied)
+		request.Mirror = e.mirror
+	}
+	if r.isCorrection {
+		return nil
+	}
+	result, err := restore.Plan(request)
+	if err != nil {
+		return err
+	}
+	r.after = result.Text
+	e.notes = append(e.notes, result.Notes...)
+	if r.fileType == host.KubeletFile && result.MayBeOutdated {
+		return e.node.checkNoLaterKubeletRun(request.Saved)
+	}
+	if pod, _ := content.ParsePod(r.after); pod != nil && result.MayBeOutdated {
+		return e.node.checkNoNewerConfiguration(pod, request.Saved)
+	}
+	return nil
 }
 
 // addReplacement gives a missing file the owner and mode of its backup, which may hold a credential.
@@ -97,25 +97,6 @@ func (e *Edit) addReplacement(f *edit.File, r replacement) (err error) {
 		e.Attributes[r.file], err = attributesOf(e.node.resolve(f.Revert.Replacement.Backup))
 	}
 	return err
-}
-
-// checkKeptSettings refuses to lose what the guards of an edit do not compare, such as the settings of a file that cannot be parsed.
-func checkKeptSettings(r replacement) error {
-	if r.isCorrection {
-		return nil
-	}
-	switch r.fileType {
-	case host.KubeletFile:
-		return cmp.Or(checkKeptKubeletSettings(r), checkKeptProtection(r))
-	case host.RuntimeFile:
-		return checkKeptStorage(r)
-	case host.ManifestFile:
-		old, _ := content.ParsePod(r.before)
-		if pod, _ := content.ParsePod(r.after); old == nil && pod != nil && pod.Role() != host.Etcd {
-			return errors.Join(checkKeptFlags(r.before, pod), checkKeptVersion(r.before, pod))
-		}
-	}
-	return nil
 }
 
 func refuseReplacement(r replacement, err error) error {
@@ -163,7 +144,8 @@ func (e *Edit) replaceManifest(f *edit.File, r replacement) error {
 	}
 	e.Pod, e.Entry.Program = f.Name, f.Name
 	old, _ := content.ParsePod(r.before)
-	if old == nil {
+	if !restore.IsLoadable(r.fileType, r.before) {
+		old = nil
 		e.Copy = f.Revert.Source
 	}
 	switch {
@@ -172,31 +154,9 @@ func (e *Edit) replaceManifest(f *edit.File, r replacement) error {
 	case old == nil && pod.Role() == host.Etcd:
 		return errors.New("another version of etcd's manifest may name an earlier data directory")
 	case old == nil:
-		if obstacle := putback.Obstacle(n.found, host.ManifestCopy{Manifest: host.ParseManifest(r.file, r.after)}); obstacle != "" {
-			return fmt.Errorf("the new content must not run: %s", obstacle)
-		}
 		return nil
 	}
-	for _, change := range changesBetween(podSettings(old), podSettings(pod)) {
-		if err := checkRevertible(condition.Program(pod.Role()), change, pod.Flag); err != nil {
-			return err
-		}
-	}
-	return errors.Join(n.checkPod(f.Name, old, pod), checkMember(old, pod), checkKeptVersion(r.before, pod))
-}
-
-var imageLine = lazyregexp.New(`(?m)^[^#\n]*\bimage: *["']?([^\s"']+)`)
-
-// checkKeptVersion refuses to go back to another minor version, which may not read what the present one has stored.
-func checkKeptVersion(present []byte, pod *content.Pod) error {
-	image := pod.Container().Image
-	name, _, _ := strings.Cut(path.Base(image), ":")
-	for _, m := range imageLine().FindAllStringSubmatch(string(present), -1) {
-		if minor := kube.ImageMinor(m[1]); strings.HasPrefix(path.Base(m[1]), name+":") && minor != 0 && minor != kube.ImageMinor(image) {
-			return fmt.Errorf("it has the image %s, and the new content has %s", m[1], image)
-		}
-	}
-	return nil
+	return errors.Join(n.checkPod(f.Name, old, pod), checkMember(old, pod))
 }
 
 // replaceComponentFile finds the flag that names the file.
@@ -232,81 +192,9 @@ func (e *Edit) replaceServiceFile(f *edit.File, r replacement) error {
 		return refuseReplacement(r, errors.New("without --kubeconfig the kubelet has no API server, and deletes the node's pods"))
 	}
 	for _, change := range e.kubeletFlagChanges(txn.Forward) {
-		if change.From != "" && opensKubelet(change) {
+		if change.From != "" && restore.WeakensKubelet(change) {
 			return refuseReplacement(r, fmt.Errorf("the new content changes %s, which would leave the kubelet less protected", change.Setting))
 		}
 	}
 	return e.checkUnloadedStorage(service)
-}
-
-var (
-	yamlScalar = lazyregexp.New(`(?m)^[ \t]*(\w+): +["']?([^\s"'#]+)`)
-	tomlScalar = lazyregexp.New(`(?m)^[ \t]*(\w+) *= *["']?([^\s"'#]+)`)
-)
-
-// lostSettings compares the two contents line by line, because the guards cannot parse an invalid file. It returns the
-// keys whose value in that file the new content lacks.
-func lostSettings(r replacement, scalars func(text string, n int) [][]string) (lost []setup.Change) {
-	if content.IsValid(r.fileType, r.before) {
-		return nil
-	}
-	kept := scalars(string(r.after), -1)
-	for _, m := range scalars(string(r.before), -1) {
-		change := setup.Change{Setting: m[1], From: m[2]}
-		for _, k := range kept {
-			if k[1] == change.Setting && change.To != change.From {
-				change.To = k[2]
-			}
-		}
-		if change.To != change.From {
-			lost = append(lost, change)
-		}
-	}
-	return lost
-}
-
-// checkKeptStorage refuses to cut the runtime off from the directories or the snapshotter that an invalid file names.
-func checkKeptStorage(r replacement) error {
-	for _, change := range lostSettings(r, tomlScalar().FindAllStringSubmatch) {
-		isDefault := change.To == "" && change.From == withDefault(change.Setting, nil)
-		if content.IsStorageKey(change.Setting) && !isDefault && !(change.To == "" && change.From == defaultSnapshotter) {
-			return fmt.Errorf("the new content lacks %s = %q, on which the data of existing containers may depend", change.Setting, change.From)
-		}
-	}
-	return nil
-}
-
-const defaultSnapshotter = "overlayfs"
-
-// checkKeptKubeletSettings refuses to lose a setting of an invalid file if that could harm the node's pods.
-func checkKeptKubeletSettings(r replacement) error {
-	_, isReadable := syntaxfix.Correct(syntaxfix.YAML, r.before)
-	for _, change := range lostSettings(r, yamlScalar().FindAllStringSubmatch) {
-		hazard := setup.HazardOf(condition.Kubelet, change)
-		isMeasured := isReadable && hazard.Guard == setup.FitsUse // by checkLimits
-		if hazard.Harm != setup.Harmless && hazard.Guard != setup.Warn && !isMeasured {
-			return fmt.Errorf("the new content lacks %s: %s, and that change can harm the node's pods", change.Setting, change.From)
-		}
-	}
-	return nil
-}
-
-func opensKubelet(change setup.Change) bool {
-	return setup.Opens(condition.Kubelet, change, func(string) string { return "" })
-}
-
-// checkKeptProtection refuses a configuration that opens the kubelet further than the present one. If that cannot be parsed,
-// its text is searched for the field and the value without their spaces, as in anonymous:enabled:true.
-func checkKeptProtection(r replacement) error {
-	present, next := documentSettings(r.before), documentSettings(r.after)
-	text := strings.NewReplacer(`"`, "", "'", "").Replace(strings.Join(strings.Fields(string(r.before)), ""))
-	for _, name := range slices.Sorted(maps.Keys(next)) {
-		keys := strings.Split(name, ".")
-		isInText := strings.Contains(text, strings.Join(keys[max(len(keys)-2, 0):], ":")+":"+next[name])
-		isKept := text == "" || present[name] == next[name] || (present == nil && isInText)
-		if !isKept && opensKubelet(setup.Change{Setting: name, From: present[name], To: next[name]}) {
-			return fmt.Errorf("the new content has %s: %s, which would leave the kubelet less protected", name, next[name])
-		}
-	}
-	return nil
 }

@@ -52,8 +52,6 @@ func TestACorrectionStandsInForAContentThatWouldOpenTheKubelet(t *testing.T) {
 	if got, want := string(e.after[file]), kind+"readOnlyPort: 0\n"; got != want || len(e.notes) == 0 {
 		t.Errorf("got %q with the notes %q, want %q and the reason", got, e.notes, want)
 	}
-	r.must(r.Write(file, kind+"cgroupDriver: systemd\nreadOnlyPort:0\n"))
-	r.fails(r.revert(f), "lacks cgroupDriver")
 }
 
 func TestAMissingFileGetsTheModeOfItsBackup(t *testing.T) {
@@ -116,13 +114,13 @@ func TestReplacementsThatAreRefused(t *testing.T) {
 		want          string
 	}{
 		{runtimeConfig, "[a\n", otherText, "changed"},
-		{runtimeConfig, "root = \"/data\"\n[a\n", replacing(edit.Service, "containerd", host.RuntimeFile, runtimeConfig, "version = 2\n"), `lacks root = "/data"`},
-		{kubelet, "cgroupDriver: systemd\n a: [\n", replacing(edit.KubeletConfig, "", host.KubeletFile, kubelet, "cgroupDriver: cgroupfs\n"), "lacks cgroupDriver: systemd"},
+		{runtimeConfig, "version = 2\nroot = \"/data\n", replacing(edit.Service, "containerd", host.RuntimeFile, runtimeConfig, "version = 2\n"), `lacks root = "/data"`},
+		{kubelet, "cgroupDriver: \"systemd\n", replacing(edit.KubeletConfig, "", host.KubeletFile, kubelet, "cgroupDriver: cgroupfs\n"), "lacks cgroupDriver: systemd"},
 		{kubelet, "readOnlyPort: 0\n", replacing(edit.KubeletConfig, "", host.KubeletFile, kubelet, "readOnlyPort: 10255\n"), "less protected"},
 		{kubelet, "a: [\n", replacing(edit.KubeletConfig, "", host.KubeletFile, kubelet, "authorization:\n  mode: AlwaysAllow\n"), "less protected"},
 		{kubeletDropIn, "[Service]\n", replacing(edit.Service, "kubelet", host.UnitFile, kubeletDropIn, unit), "without --kubeconfig"},
 		{apiServer, server(keys), manifest("kube-apiserver", server()), "lacks " + keys},
-		{apiServer, server(keys) + "[", manifest("kube-apiserver", server()), "lacks " + keys},
+		{apiServer, server(`"` + keys), manifest("kube-apiserver", server()), "lacks " + keys},
 		{apiServer, tagged("v1.34.0"), manifest("kube-apiserver", tagged("v1.33.0")), "example:v1.34.0"},
 		{etcd, r.Manifest("etcd") + "[", manifest("etcd", r.Manifest("etcd")), "earlier data directory"},
 		{etcd, r.Manifest("etcd"), manifest("etcd", strings.Replace(r.Manifest("etcd"), "path: /var/lib/etcd", "path: /etc", 1)), "other data"},
@@ -130,7 +128,8 @@ func TestReplacementsThatAreRefused(t *testing.T) {
 	} {
 		original, err := os.ReadFile(r.Root + tt.file)
 		r.must(r.Write(tt.file, tt.present))
-		r.fails(r.revert(tt.edit), tt.want)
+		_, refusal := r.node().Plan(t.Context(), tt.edit)
+		r.fails(refusal, tt.want)
 		r.holds(tt.file, tt.present)
 		if err == nil {
 			r.must(r.Write(tt.file, string(original)))
@@ -142,8 +141,10 @@ func TestALimitInAnInvalidKubeletFileIsComparedWithPresentUse(t *testing.T) {
 	const file = "/var/lib/kubelet/config.yaml"
 	r := newServiceRig(t)
 	good := r.text(file)
+	f := replacing(edit.KubeletConfig, "", host.KubeletFile, file, good)
+	r.must(r.Write(file, good+" maxPods: 2\n"))
+	r.fails(r.revert(f), "would take 2 pods")
 	r.must(r.Write(file, good+" maxPods: 120\n"))
-	r.fails(r.revert(replacing(edit.KubeletConfig, "", host.KubeletFile, file, good+"maxPods: 2\n")), "would take 2 pods")
-	r.must(r.revert(replacing(edit.KubeletConfig, "", host.KubeletFile, file, good)))
-	r.holds(file, good)
+	r.must(r.revert(f))
+	r.holds(file, good+"maxPods: 120\n")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -132,7 +133,7 @@ func (e *Edit) checkLoadable(d txn.Direction) error {
 	var isValid func([]byte) bool
 	switch {
 	case e.editsKubeletService() && e.before[kubelet].ok():
-		file, isValid = cmdline.Values(e.kubeletArgs(d))["config"], func(text []byte) bool { return len(documentSettings(text)) > 0 }
+		file, isValid = cmdline.Values(e.kubeletArgs(d))["config"], func(text []byte) bool { return len(filesettings.OfDocument(text)) > 0 }
 	case e.Unit == containerdUnit && e.restartsRuntime() && e.before[runtime].ok() && !slices.Contains(e.Configs, containerdConfig):
 		file, isValid = containerdConfig, func(text []byte) bool { _, err := content.TOMLKeys(text); return err == nil }
 	}
@@ -148,6 +149,7 @@ func (e *Edit) checkLoadable(d txn.Direction) error {
 
 // previewService shows a write in a direction.
 func (e *Edit) previewService(d txn.Direction) (p txn.Preview) {
+	p.Notes = slices.Clone(e.notes)
 	for _, it := range e.Entry.Items {
 		p.Diff += txn.Diff(it.Name, e.contentOf(it, !d), it.Name, e.contentOf(it, d))
 		if d == txn.Forward && e.after[it.Name] == nil {

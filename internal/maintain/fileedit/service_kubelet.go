@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -52,11 +53,11 @@ func (e *Edit) kubeletArgs(d txn.Direction) []string {
 }
 
 // kubeletFile returns the configuration that a command line names.
-func (n *Node) kubeletFile(args []string) settings {
-	s := settings{}
+func (n *Node) kubeletFile(args []string) filesettings.Values {
+	s := filesettings.Values{}
 	if file := cmdline.Values(args)["config"]; file != "" {
 		text, _ := n.read(file) // the kubelet does not start without it
-		maps.Copy(s, documentSettings(text))
+		maps.Copy(s, filesettings.OfDocument(text))
 	}
 	return s
 }
@@ -101,8 +102,8 @@ func (e *Edit) kubeletFlagChanges(d txn.Direction) []setup.Change {
 			}
 		}
 	}
-	effective := func(args []string) settings {
-		s, file := settings{}, e.node.kubeletFile(args)
+	effective := func(args []string) filesettings.Values {
+		s, file := filesettings.Values{}, e.node.kubeletFile(args)
 		for name, isSetting := range names {
 			if o, found := e.node.kubeletOverride(args, name); found && o.value != "" {
 				s[name] = o.value
@@ -112,7 +113,7 @@ func (e *Edit) kubeletFlagChanges(d txn.Direction) []setup.Change {
 		}
 		return s
 	}
-	return changesBetween(effective(e.args[!d]), effective(e.args[d]))
+	return filesettings.Changes(effective(e.args[!d]), effective(e.args[d]))
 }
 
 // kubeletKubeconfig returns the kubelet's kubeconfig after a write in a direction.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -106,7 +107,7 @@ func (e *Edit) checkRuntime(v view, d txn.Direction) error {
 	}
 	changed, written := e.changedKeys(d, content.TOMLKeys, e.Configs...), e.changedKeys(!d, content.TOMLKeys, e.Configs...)
 	for _, key := range slices.Sorted(maps.Keys(changed)) {
-		movesStorage := content.IsStorageKey(key) && withDefault(key, changed[key]) != withDefault(key, written[key])
+		movesStorage := content.IsStorageKey(key) && restore.StorageValue(key, changed[key]) != restore.StorageValue(key, written[key])
 		mayBeInUse := v[runtime].ok() || e.Unit != containerdUnit || e.node.holdsContainers(key, changed[key]) // CRI-O's use is not measured
 		if movesStorage && mayBeInUse {
 			return usererr.Hint(fmt.Errorf("the runtime has run with the present value of %s, and the data of existing containers depends on it", key),
@@ -116,17 +117,9 @@ func (e *Edit) checkRuntime(v view, d txn.Direction) error {
 	return nil
 }
 
-// withDefault returns the value that containerd uses for a storage key. value is nil if the key is absent.
-func withDefault(key string, value any) string {
-	if value != nil {
-		return fmt.Sprint(value)
-	}
-	return map[string]string{"root": "/var/lib/containerd", "state": "/run/containerd"}[key]
-}
-
 // holdsContainers reports whether containerd's root or state directory is in use, even if containerd is down.
 func (n *Node) holdsContainers(key string, value any) bool {
-	records, _ := os.ReadDir(n.resolve(path.Join(withDefault(key, value), containerRecords[key]))) // it does not exist if containerd never ran there
+	records, _ := os.ReadDir(n.resolve(path.Join(restore.StorageValue(key, value), containerRecords[key]))) // it does not exist if containerd never ran there
 	return containerRecords[key] != "" && len(records) > 0
 }
 

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -97,7 +98,20 @@ func (r Runner) Keep(e *journal.Entry) error {
 		return err
 	}
 	fmt.Fprintf(r.Console.Stdout, "done: edit %s is ended; %s stays as it is, unverified\n", e.ID, clean(e.Target))
+	if unit := unitOf(e); unit != "" {
+		fmt.Fprintf(r.Console.Stdout, "the service may still use the previous content; to load the present one, run on its node:\n"+
+			"  systemctl daemon-reload && systemctl restart %s\n", clean(unit))
+	}
 	return nil
+}
+
+// unitOf returns the systemd service whose files an entry edits, or "".
+func unitOf(e *journal.Entry) string {
+	var data struct {
+		Unit string `json:"unit"`
+	}
+	_ = json.Unmarshal(e.Data, &data) // other edits have no unit
+	return data.Unit
 }
 
 // current refuses an entry that is running or undone, or that another process has ended since it was read.

@@ -3,9 +3,9 @@
 // It compares whole files by their digests, so it also covers what no table of settings describes, such as an audit policy or
 // a file that cannot be parsed. A good version comes from the first of these sources that has one:
 //
-//  1. The last healthy run.
-//  2. A backup beside the file that was made within a day before the edit.
-//  3. The file itself, if its syntax error can be corrected in only one way.
+//  1. The file itself, if its syntax error can be corrected in only one way.
+//  2. The last healthy run, unless the node has a newer copy.
+//  3. A backup beside the file that was made within a day before the edit.
 //  4. The other nodes, if they all have the same content.
 //  5. An older backup.
 package filecopy
@@ -41,6 +41,8 @@ type Change struct {
 	// IsPending says that its program has run since before the change, and so still works with the earlier content.
 	IsPending bool
 	Good      Copy
+	// Error is the one with which its program has exited, if any.
+	Error string
 }
 
 // String says what is wrong with the file.
@@ -133,12 +135,17 @@ func (n Node) predates(v host.Version) bool {
 func (all Nodes) Changes(record *healthy.Record) (changes []Change) {
 	for _, n := range all {
 		for _, v := range slices.Concat(n.Files.Versions, n.deleted(record)) {
+			if m, _ := n.Node.Manifest(v.Role); m.Path == v.Path && m.Broken != "" { // a truncated manifest can be valid YAML
+				v.Invalid = true
+			}
 			good := all.goodVersion(n, v, record)
 			if good.Source == 0 || good.Digest == v.Digest {
 				continue
 			}
 			service, _ := n.Files.SetupOf(v.Role)
-			changes = append(changes, Change{Node: n.Node.Name, Unit: service.Unit, Version: v, Good: good, IsPending: n.predates(v)})
+			changes = append(changes, Change{
+				Node: n.Node.Name, Unit: service.Unit, Version: v, Good: good, IsPending: n.predates(v), Error: n.lastError(v.Role),
+			})
 		}
 	}
 	return changes
@@ -148,22 +155,30 @@ func (all Nodes) Changes(record *healthy.Record) (changes []Change) {
 const recent = 24 * time.Hour
 
 func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Copy {
-	var corrected, backup Copy
 	if v.Correction != nil {
-		corrected = Copy{Source: Correction, Digest: v.Correction.Digest, Description: v.Correction.Description}
+		return Copy{Source: Correction, Digest: v.Correction.Digest, Description: v.Correction.Description}
 	}
 	if v.Role == host.Etcd && v.IsFaulty() { // another version may name an earlier data directory
-		return corrected
+		return Copy{}
 	}
 	if v.IsPackaged() && !v.Missing {
 		return Copy{}
 	}
 	// A runtime works without a configuration, and removing the package's is a common step of an installation.
 	isOptional := v.Missing && v.Type == host.RuntimeFile
+	var backup Copy
+	if v.Backup != nil {
+		backup = Copy{Source: Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}
+	}
 	if p := recorded(record, n.Node.Name, v.Path); p != nil {
 		// A healthy run records neither of these states, so the record goes on carrying the content from before.
 		isOutdated := (isOptional || v.HasCredential) && record.SeenAt(p).Before(n.lastRecorded(record))
-		if !isOutdated {
+		hasNewerBackup := v.Backup != nil && v.Backup.Saved.After(record.SeenAt(p)) && v.Backup.Digest != p.File.Digest
+		switch {
+		case isOutdated, n.isSuperseded(v, p, record):
+		case hasNewerBackup && v.Digest != p.File.Digest:
+			return backup
+		default:
 			return Copy{Source: Record, Digest: p.File.Digest, Healthy: record.SeenAt(p)}
 		}
 	}
@@ -173,13 +188,8 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 	if !v.IsFaulty() && n.at.Sub(v.Modified) > recent {
 		return Copy{}
 	}
-	if v.Backup != nil {
-		if backup = (Copy{Source: Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}); v.Modified.Sub(v.Backup.Saved) < recent {
-			return backup
-		}
-	}
-	if corrected.Source != 0 {
-		return corrected
+	if v.Backup != nil && v.Modified.Sub(v.Backup.Saved) < recent {
+		return backup
 	}
 	if shared := all.onReplicas(n, v); shared.Source != 0 {
 		return shared

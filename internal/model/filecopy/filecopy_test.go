@@ -57,7 +57,9 @@ func TestTheSourceOfAGoodVersion(t *testing.T) {
 	}{
 		"the record comes first":              {own: withBackup(edited, time.Hour), record: recorded("recorded"), want: "recorded"},
 		"the record has the same":             {own: withBackup(edited, time.Hour), record: recorded("new")},
-		"a recent backup":                     {own: withBackup(invalid, time.Hour), want: "backup"},
+		"a recent backup":                     {own: withBackup(edited, time.Hour), want: "backup"},
+		"a backup after the record":           {own: withBackup(missing, time.Minute), record: recorded("recorded"), want: "backup"},
+		"a correction before any copy":        {own: withBackup(invalid, time.Hour), record: recorded("recorded"), want: "corrected"},
 		"a correction before an old backup":   {own: withBackup(invalid, 100*time.Hour), want: "corrected"},
 		"the edit is old":                     {own: withBackup(old, 101*time.Hour)},
 		"etcd is only corrected":              {own: etcd, record: recorded("recorded"), want: "corrected"},
@@ -123,5 +125,44 @@ func TestAnEnvironmentFileIsNotDeletedWithTheDropInThatNamesIt(t *testing.T) {
 	}
 	if got := (Nodes{n}).Changes(recordOf(unit("/etc/default/kubelet"), unit(dropIn))); len(got) != 1 || got[0].Path != dropIn {
 		t.Errorf("got %+v, want only the drop-in", got)
+	}
+}
+
+func TestTheRecordOfADeletedManifestGivesWayToWhatIsNewer(t *testing.T) {
+	const image = "kube-scheduler:v1.34.3"
+	file := healthy.File{Path: "/etc/kubernetes/manifests/kube-scheduler.yaml", Type: string(host.ManifestFile), Digest: "recorded"}
+	record := &healthy.Record{At: now.Add(-time.Hour)}
+	record.Setup.Parts = []healthy.Part{
+		{Kind: string(host.Scheduler), Name: "cp-1", File: file, Changed: now.Add(-2 * time.Hour)},
+		{Kind: string(host.Scheduler), Name: "cp-1", Values: map[string]string{healthy.Image: image}},
+	}
+	for name, tt := range map[string]struct {
+		copyAge time.Duration
+		kubelet string
+		want    int
+	}{
+		"an older copy":   {3 * time.Hour, "v1.34.3", 1},
+		"a newer copy":    {time.Minute, "v1.34.3", 0},
+		"a newer kubelet": {3 * time.Hour, "v1.35.0", 0},
+	} {
+		n := node("cp-1", version("a", 100*time.Hour))
+		n.Node.CopiesSearched = true
+		n.Node.KubeletVersion = tt.kubelet
+		n.Node.Copies = []host.ManifestCopy{{Manifest: host.Manifest{Role: host.Scheduler, Image: image, Modified: now.Add(-tt.copyAge)}}}
+		if got := (Nodes{n}).Changes(record); len(got) != tt.want {
+			t.Errorf("%s: got %+v, want %d changes", name, got, tt.want)
+		}
+	}
+}
+
+func TestARepairThatTheNodeWouldRefuseIsNotOffered(t *testing.T) {
+	stored := func(string) (string, bool) { return "a: 1\nb: 1\n", true }
+	for present, want := range map[string]int{"a: 2\nb: 1\n": 1, "a: 2\nb: 2\n": 0} {
+		v := version(host.TextDigest([]byte(present)), time.Minute)
+		n := node("cp-1", v)
+		n.Files.Texts = map[string]string{v.Digest: present}
+		if got := (Nodes{n}).Restorable([]Change{{Version: v}}, stored); len(got) != want {
+			t.Errorf("%q: got %+v, want %d changes", present, got, want)
+		}
 	}
 }

@@ -5,19 +5,23 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
+
+// UnknownChanges is what the operator loses when a lost file is restored from a copy.
+const UnknownChanges = "any later change to the file of which ktriage finds no trace"
 
 // Obstacle says why a copy must not be put back, as a clause such as "it has --force-new-cluster". It returns "" if it may.
 func Obstacle(n host.Node, c host.ManifestCopy) string {
-	if own, needed := kube.ImageMinor(c.Image), newest(n, c.Role); own != 0 && kube.ImageMinor(needed) != 0 && own != kube.ImageMinor(needed) {
-		return fmt.Sprintf("its image has version %s, and the node has run %s", kube.ImageTag(c.Image), kube.ImageTag(needed))
+	if obstacle := VersionObstacle(n, c.Role, c.Image); obstacle != "" {
+		return obstacle
 	}
-	isWhole := func(m host.Manifest) bool { return m.Broken == "" && m.Role != "" && m.Role != host.Etcd }
-	if strings.Contains(c.Path, "/kubeadm-backup-") && !slices.ContainsFunc(n.Manifests, isWhole) {
+	if strings.Contains(c.Path, "/kubeadm-backup-") && len(otherComponents(n, c.Role)) == 0 {
 		return "kubeadm made it before an upgrade, and no manifest shows the node's present version"
 	}
 	if c.Role != host.Etcd {
@@ -35,6 +39,41 @@ func Obstacle(n host.Node, c host.ManifestCopy) string {
 		return fmt.Sprintf("etcd would start on %s, but %s was written later", c.Data.WAL, c.Data.Newer)
 	}
 	return ""
+}
+
+// VersionObstacle says why a component's image does not fit the node's minor version, or returns "".
+func VersionObstacle(n host.Node, r host.Role, image string) string {
+	own, needed := kube.ImageMinor(image), newest(n, r)
+	switch {
+	case own == 0:
+	case kube.ImageMinor(needed) != 0 && own != kube.ImageMinor(needed):
+		return fmt.Sprintf("its image has version %s, and the node has run %s", kube.ImageTag(image), kube.ImageTag(needed))
+	case r != host.Etcd && len(otherComponents(n, r)) == 0 && own < kube.ImageMinor("kubelet:"+n.KubeletVersion): // a kubelet is upgraded last
+		return fmt.Sprintf("its image has version %s, and the node's kubelet has %s", kube.ImageTag(image), n.KubeletVersion)
+	}
+	return ""
+}
+
+// UpgradedTo returns the version that all other Kubernetes components of the node got after a copy was saved, if that is newer
+// than the copy's. Otherwise it returns "".
+func UpgradedTo(n host.Node, copied host.Manifest, saved time.Time) string {
+	var oldest string
+	for _, m := range otherComponents(n, copied.Role) {
+		if copied.Role == host.Etcd || !setup.IsDowngrade(m.Image, copied.Image) || m.Modified.Before(saved) {
+			return ""
+		}
+		if oldest == "" || setup.IsDowngrade(oldest, m.Image) {
+			oldest = m.Image
+		}
+	}
+	return kube.ImageTag(oldest)
+}
+
+// otherComponents returns the valid manifests of the Kubernetes components other than r.
+func otherComponents(n host.Node, r host.Role) []host.Manifest {
+	return slices.DeleteFunc(slices.Clone(n.Manifests), func(m host.Manifest) bool {
+		return m.Broken != "" || m.Role == "" || m.Role == host.Etcd || m.Role == r
+	})
 }
 
 // newest returns the image with the highest minor version among the node's manifests. If they are all lost, the copies decide.

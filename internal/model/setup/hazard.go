@@ -41,17 +41,18 @@ type Guard int
 
 // The guards. The zero Guard refuses, so a new hazard is safe without further code.
 const (
-	Refuse         Guard = iota // nothing that ktriage can observe shows the change to be safe
-	Warn                        // the operator decides
-	SameMember                  // etcd starts on the same data, in the same cluster
-	SameStore                   // the new etcd address and prefix lead to the cluster's current objects
-	SameCluster                 // the kubelet's new API server knows the node's pods
-	SameStaticPods              // the new directory defines the running static pods unchanged
-	KeepsKeys                   // the new encryption configuration reads all that the old one reads
-	UnusedPath                  // the new path holds nothing that the program would overwrite or delete
-	FitsUse                     // present use is within the new Capacity
-	Drained                     // the node has no pod that would lose anything
-	NodesReady                  // no node is NotReady, so no eviction is being held back
+	Refuse          Guard = iota // nothing that ktriage can observe shows the change to be safe
+	Warn                         // the operator decides
+	SameMember                   // etcd starts on the same data, in the same cluster
+	SameStore                    // the new etcd address and prefix lead to the cluster's current objects
+	SameCluster                  // the kubelet's new API server knows the node's pods
+	SameStaticPods               // the new directory defines the running static pods unchanged
+	KeepsKeys                    // the new encryption configuration reads all that the old one reads
+	UnusedPath                   // the new path holds nothing that the program would overwrite or delete
+	FitsUse                      // present use is within the new Capacity
+	Drained                      // the node has no pod that would lose anything
+	NodesReady                   // no node is NotReady, so no eviction is being held back
+	TrustsAPIServer              // the new CA bundle verifies the API server's serving certificate
 )
 
 // A Capacity is something of which a setting can leave less than is in use.

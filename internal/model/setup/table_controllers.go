@@ -81,7 +81,10 @@ var controllerManagerRows = []Row{
 		pv-recycler-pod-template-filepath-hostpath pv-recycler-pod-template-filepath-nfs pv-recycler-timeout-increment-hostpath`},
 
 	// Credentials.
-	{names: "root-ca-file", serves: pods, Ref: Ref{To: ServerCA}, Hazard: credentials, Dependents: issuedCertificates, Shared: kubeadmBundle},
+	{
+		names: "root-ca-file", serves: pods, Ref: Ref{To: ServerCA},
+		Hazard: hazard(InvalidatesCredentials, TrustsAPIServer, ""), Dependents: issuedCertificates, Shared: kubeadmBundle,
+	},
 	{names: "service-account-private-key-file", Ref: Ref{To: PrivateKey}, Hazard: credentials, Dependents: issuedTokens, Shared: kubeadmValue},
 	{
 		names: "cluster-signing-cert-file cluster-signing-key-file", Ref: Ref{To: ClientPair, Loads: OnChange},

@@ -1,0 +1,121 @@
+package fileedit
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// configurationFlags has the flag that names each kind of configuration file.
+var configurationFlags = map[host.Role]map[string]string{
+	host.APIServer: {
+		"EncryptionConfiguration":     encryption,
+		"Policy":                      "audit-policy-file",
+		"AdmissionConfiguration":      "admission-control-config-file",
+		"AuthenticationConfiguration": "authentication-config",
+		"AuthorizationConfiguration":  "authorization-config",
+		"EgressSelectorConfiguration": "egress-selector-config-file",
+		"TracingConfiguration":        "tracing-config-file",
+	},
+	host.Scheduler: {"KubeSchedulerConfiguration": "config"},
+}
+
+// maxConfigurationSize keeps logs and etcd snapshots from being read.
+const maxConfigurationSize = 256 << 10
+
+// checkNoNewerConfiguration refuses a copy of a manifest that lacks the flag for a configuration file which was written after it.
+// The lost manifest has probably named that file.
+func (n *Node) checkNoNewerConfiguration(pod *content.Pod, saved time.Time) error {
+	files := os.DirFS(n.resolve(unfinished.ConfigDir))
+	return fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return nil
+		}
+		info, err := entry.Info()
+		if err != nil || info.Size() > maxConfigurationSize || !info.ModTime().After(saved) {
+			return nil
+		}
+		text, _ := fs.ReadFile(files, name) // an unreadable file has no kind
+		flag := configurationFlags[pod.Role()][filesettings.OfDocument(text)["kind"]]
+		if flag == "" || pod.Flag(flag) != "" {
+			return nil
+		}
+		return fmt.Errorf("the copy lacks --%s, and is older than %s", flag, path.Join(unfinished.ConfigDir, name))
+	})
+}
+
+// checkReadsSecrets refuses to start an API server that cannot decrypt the Secret that was written last.
+// Without an EncryptionConfiguration, it would also store new ones in plain text.
+func (n *Node) checkReadsSecrets(ctx context.Context, apiServer *content.Pod) error {
+	label := decrypterOf(n.newestSecret(n.storeOf(apiServer), ctx))
+	config, starts := n.encryptionConfigOf(apiServer)
+	canRead := slices.ContainsFunc(config.decrypters("secrets"), func(d decrypter) bool { return d.label == label })
+	if label == "" || !starts || canRead {
+		return nil
+	}
+	return usererr.Hint(fmt.Errorf("etcd has Secrets that are encrypted with %s, which the new manifest lacks", label),
+		"write the manifest by hand, with --"+encryption+" and a mount for that file; to find it: grep -rl EncryptionConfiguration /etc")
+}
+
+// newestSecret returns the stored form of the Secret that was written last, or nil.
+func (s store) newestSecret(ctx context.Context) (value []byte) {
+	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error { // etcd may be down for a reason of its own
+		reply, err := client.Get(ctx, path.Join(s.prefix, "secrets")+"/", clientv3.WithLastRev()...)
+		if err == nil && len(reply.Kvs) > 0 {
+			value = reply.Kvs[0].Value
+		}
+		return err
+	})
+	return value
+}
+
+var encryptedPrefix = lazyregexp.New(`^k8s:enc:(\w+):v\d+:([^:]+):`)
+
+// decrypterOf returns the label of the decrypter that a stored value needs, or "" if it is not encrypted.
+func decrypterOf(value []byte) string {
+	m := encryptedPrefix().FindSubmatch(value)
+	switch {
+	case m == nil:
+		return ""
+	case string(m[1]) == "kms":
+		return fmt.Sprintf("the KMS provider %s", m[2])
+	}
+	return fmt.Sprintf("the %s key %s", m[1], m[2])
+}
+
+// podResourcesSocket is created by each kubelet that has accepted its configuration.
+const podResourcesSocket = "/var/lib/kubelet/pod-resources/kubelet.sock"
+
+// bootTime is how long after a boot the start of a service counts as a part of it (a heuristic).
+const bootTime = 5 * time.Minute
+
+// checkNoLaterKubeletRun refuses a copy of the kubelet's configuration if the kubelet was restarted between that copy and the loss
+// of the file. A changed configuration is the usual reason for a restart, and nothing on the node keeps its content.
+func (n *Node) checkNoLaterKubeletRun(saved time.Time) error {
+	socket, err := os.Stat(n.resolve(podResourcesSocket))
+	if err != nil || saved.IsZero() || !socket.ModTime().After(saved) {
+		return nil
+	}
+	started := socket.ModTime()
+	booted := time.Now().Add(-time.Duration(n.found.Uptime) * time.Second)
+	wasReboot := booted.After(saved) && started.After(booted) && started.Sub(booted) < bootTime
+	file, err := os.Stat(n.resolve(n.kubeletConfig))
+	ranWithFault := err == nil && started.After(file.ModTime())
+	if wasReboot || ranWithFault {
+		return nil
+	}
+	return fmt.Errorf("the kubelet was restarted at %s, so it may have run with settings that the earlier copy lacks", started.Format(time.DateTime))
+}

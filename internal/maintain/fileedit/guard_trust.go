@@ -1,0 +1,48 @@
+package fileedit
+
+import (
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/kube/cmdline"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// checkTrustsAPIServer refuses a --root-ca-file that verifies none of the serving certificates of the node's API server.
+// The controller manager publishes that bundle to every pod as kube-root-ca.crt.
+func (e *Edit) checkTrustsAPIServer(d txn.Direction) error {
+	apiServer, pod := e.before.apiServer(), e.pod(d)
+	if d == txn.Back || apiServer == nil || pod == nil {
+		return nil
+	}
+	file := pod.OnNode(setting(pod, "root-ca-file"))
+	var served []*x509.Certificate
+	for _, flag := range cmdline.Parse(apiServer.Args()) {
+		if flag.Name == "tls-cert-file" || flag.Name == "tls-sni-cert-key" {
+			name, _, _ := strings.Cut(flag.Value, ",")
+			served = append(served, e.node.certificatesIn(apiServer.OnNode(name))...)
+		}
+	}
+	if file == "" || len(served) == 0 {
+		return nil
+	}
+	// Only signatures are compared, because an expired certificate is a fault of its own.
+	for _, ca := range e.node.certificatesIn(file) {
+		if slices.ContainsFunc(served, func(c *x509.Certificate) bool { return c.Equal(ca) || c.CheckSignatureFrom(ca) == nil }) {
+			return nil
+		}
+	}
+	return usererr.Hint(fmt.Errorf("%s does not verify the API server's serving certificate, so pods would reject the API server", file),
+		"use a bundle that also has the CA of that certificate")
+}
+
+// certificatesIn returns nothing for a file that is missing or damaged.
+func (n *Node) certificatesIn(file string) []*x509.Certificate {
+	text, _ := n.read(file)
+	all, _ := certificates.Read(text)
+	return all
+}

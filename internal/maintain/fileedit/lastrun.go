@@ -1,0 +1,142 @@
+package fileedit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	apiruntime "k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/filesettings"
+	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// findMirror looks up what a static pod last ran with. The runtime cannot tell, because the kubelet soon removes the containers
+// and logs of a pod that has lost its manifest. It returns nil if etcd does not answer, or no longer has the mirror pod.
+func (n *Node) findMirror(ctx context.Context, pod *content.Pod) *restore.Mirror {
+	apiServer := pod
+	if pod.Role() != host.APIServer {
+		m, _ := n.found.Manifest(host.APIServer)
+		text, _ := n.read(m.Path) // without it, etcd's address is unknown
+		apiServer, _ = content.ParsePod(text)
+	}
+	if apiServer == nil || pod.Role() == host.Etcd {
+		return nil
+	}
+	sandboxes, _ := n.sandboxes(ctx) // the node's files have its name too
+	key := path.Join("pods", cmp.Or(pod.Namespace, "default"), pod.Name+"-"+n.nodeName(sandboxes))
+	stored, err := decodePod(n.lastValue(n.storeOf(apiServer), ctx, key))
+	if err != nil {
+		return nil
+	}
+	return restore.MirrorOf(stored)
+}
+
+// lastValue returns the value of a key below the prefix, or nil. For a deleted key, it searches the history since the last compaction.
+func (s store) lastValue(ctx context.Context, key string) (value []byte) {
+	key = path.Join(s.prefix, key)
+	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error { // the callers go on without the value
+		reply, err := client.Get(ctx, key)
+		if err != nil {
+			return err
+		}
+		if reply.Count > 0 {
+			value = reply.Kvs[0].Value
+			return nil
+		}
+		history := <-client.Watch(ctx, key, clientv3.WithRev(1), clientv3.WithPrevKV())
+		if history.CompactRevision > 0 {
+			history = <-client.Watch(ctx, key, clientv3.WithRev(history.CompactRevision), clientv3.WithPrevKV())
+		}
+		for _, event := range history.Events {
+			if event.PrevKv != nil {
+				value = event.PrevKv.Value
+			}
+		}
+		return history.Err()
+	})
+	return value
+}
+
+// decodePod reads a pod as the API server stores it. It fails for an encrypted one.
+func decodePod(value []byte) (*corev1.Pod, error) {
+	pod := new(corev1.Pod)
+	encoded, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
+	if !isProtobuf {
+		return pod, json.Unmarshal(value, pod)
+	}
+	var envelope apiruntime.Unknown
+	if err := envelope.Unmarshal(encoded); err != nil {
+		return nil, err
+	}
+	return pod, pod.Unmarshal(envelope.Raw)
+}
+
+// replacesUnloadable reports whether a write replaces a manifest or kubelet configuration with which nothing can have run.
+func (e *Edit) replacesUnloadable(d txn.Direction) bool {
+	switch {
+	case d != txn.Forward:
+		return false
+	case e.Kind == edit.Manifest:
+		return !restore.IsLoadable(host.ManifestFile, e.effective(txn.Back))
+	}
+	return e.Kind == edit.KubeletConfig && len(e.settings(txn.Back)) == 0
+}
+
+// changesSinceLastRun compares the content that replaces an unloadable manifest with the mirror pod.
+func (e *Edit) changesSinceLastRun(d txn.Direction) []setup.Change {
+	if e.mirror == nil || !e.replacesUnloadable(d) {
+		return nil
+	}
+	return filesettings.Changes(filesettings.OfPod(e.mirror.Pod), e.settings(d))
+}
+
+// risksAgainstDefaults guards the content that replaces an unloadable file, if nothing shows what its program last ran with.
+// It leaves out the guards that need an earlier value, and those that every file of kubeadm would fail.
+func (e *Edit) risksAgainstDefaults(program condition.Program, d txn.Direction) (risks []risk) {
+	knowsLastRun := e.mirror != nil || len(e.loaded[!d]) > 0
+	if knowsLastRun || !e.replacesUnloadable(d) {
+		return nil
+	}
+	for _, change := range filesettings.Changes(filesettings.Values{}, e.settings(d)) {
+		change.Minor = e.kubeletMinor
+		r := risk{Change: change, Hazard: setup.HazardOf(program, change), dependents: setup.RowOf(program, change).Dependents}
+		isSetByKubeadm := change.Setting == "cgroupDriver" || change.Setting == "containerRuntimeEndpoint"
+		if r.Harm == setup.Harmless || isSetByKubeadm {
+			continue
+		}
+		switch r.Guard {
+		case setup.Drained:
+			// The kubelet has probably run with the other lines, and all pods are evicted if it stays down.
+			if !e.correctsLineOf(change.Setting) {
+				r.Guard = setup.Warn
+				r.Effect += ", unless it was in effect before"
+			}
+			risks = append(risks, r)
+		case setup.Refuse, setup.UnusedPath, setup.NodesReady, setup.SameStaticPods, setup.TrustsAPIServer:
+			risks = append(risks, r)
+		}
+	}
+	return risks
+}
+
+// correctsLineOf reports whether the present file has a field, and the edit changes its line.
+func (e *Edit) correctsLineOf(field string) bool {
+	key := field[strings.LastIndexByte(field, '.')+1:]
+	kept := strings.Split(string(e.effective(txn.Forward)), "\n")
+	return slices.ContainsFunc(strings.Split(string(e.effective(txn.Back)), "\n"), func(line string) bool {
+		return setup.HasWord(line, key) && !slices.Contains(kept, line)
+	})
+}
