@@ -31,7 +31,12 @@ var SigningKeyChanged = &checks.Check{
 			Risk:    checks.ReadOnly,
 			Where:   effect.Node,
 		},
-		{Title: "restore the old sa.key and sa.pub, or append the old public key to sa.pub", Risk: checks.Disruptive, Where: effect.Node},
+		{
+			Title:  "restore the old sa.key and sa.pub, or append the old public key to sa.pub",
+			Unless: "the key was rotated on purpose",
+			Risk:   checks.Disruptive,
+			Where:  effect.Node,
+		},
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
 			Cost:    effect.Cost{Restarts: "kube-apiserver and kube-controller-manager", NamesRestart: true},
@@ -44,7 +49,7 @@ var SigningKeyChanged = &checks.Check{
 			Cost:    effect.Cost{Restarts: "workloads in kube-system"},
 			Command: `kubectl -n kube-system rollout restart daemonset,deployment`,
 			Risk:    checks.Disruptive,
-			If:      "the old key is lost",
+			If:      "the old key is lost or retired",
 		},
 	},
 	Run: signingKeyChanged,

@@ -188,6 +188,10 @@ func clusterOf(r result, n *pki.Node, nodes []*pki.Node) pki.Cluster {
 		if config, _ := kubeadm.Stored.One(view); config.Known {
 			cluster.Config = config.Cluster
 		}
+		served, _ := inventory.Served.Answers(view)
+		for _, answer := range served {
+			cluster.Served = append(cluster.Served, answer.Value)
+		}
 	}
 	for _, f := range r.Findings {
 		if !f.Status.Bad() || f.Observation.Over() {

@@ -78,17 +78,25 @@ func (e *Edit) plannedCAs(file string) ([]*x509.Certificate, error) {
 	return nil, fmt.Errorf("%s has no CA certificate", file)
 }
 
-// planCA puts back a CA that has signed one of the node's certificates. A new CA cannot have done so.
+// planCA puts back a CA that is still in use. It refuses a new CA, and one that a rotation has retired.
 func (e *Edit) planCA(file string, r pki.Request, all []pki.Credential) error {
 	cas := pki.CAsIn(r.Certs)
-	hasSigned := slices.ContainsFunc(all, func(c pki.Credential) bool {
+	var chains [][]*x509.Certificate
+	for _, c := range all {
+		isUser := slices.Contains(r.Users, c.Name) || (r.Users == nil && c.Reader != "") // older versions name none
+		if c.CAPath != file || !isUser {
+			continue
+		}
 		content, _ := e.node.read(c.Path) // an unreadable file proves nothing
 		f := pki.Inspect(c.Path, content)
 		chain, _ := certificates.Read([]byte(f.Certs + f.Client))
-		return c.CAPath == file && pki.IsSignedBy(chain, cas)
-	})
-	if !hasSigned {
+		chains = append(chains, chain)
+	}
+	if !slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return pki.IsSignedBy(chain, cas) }) {
 		return errors.New("the CA to put back has signed none of this node's certificates")
+	}
+	if r.UsedBy == "" && !pki.HasSignedMost(chains, cas) {
+		return errors.New("the CA to put back is retired: at least half of this node's certificates are from another CA")
 	}
 	return e.addCredential(file, certificates.Write(cas))
 }

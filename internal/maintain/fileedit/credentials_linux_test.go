@@ -205,6 +205,12 @@ func TestCredentialsGuards(t *testing.T) {
 		"sa.key: ktriage does not write":   func(_ pkiRig, f *edit.File) { f.Changes[0].Name = dir + "sa.key" },
 		"ca.crt: ktriage does not write":   func(_ pkiRig, f *edit.File) { f.Changes[0].Name = dir + "ca.crt" },
 		"kube-apiserver would not survive": func(r pkiRig, _ *edit.File) { os.Remove(r.Root + dir + "front-proxy-ca.crt") },
+		"is retired": func(r pkiRig, f *edit.File) {
+			r.Write(dir+"etcd/server.crt", other.Issue(pkitest.Leaf{Name: "cp-1"}).Cert)
+			r.Write(dir+"etcd/peer.crt", other.Issue(pkitest.Leaf{Name: "cp-1"}).Cert)
+			retired, _ := json.Marshal(pki.Request{Certs: r.Etcd.Cert})
+			f.Changes[0] = edit.Change{Op: edit.PutBackCA, Name: dir + "etcd/ca.crt", Value: string(retired)}
+		},
 		"signed none of this node's certif": func(_ pkiRig, f *edit.File) {
 			f.Changes[0] = edit.Change{Op: edit.PutBackCA, Name: dir + "ca.crt", Value: string(newCA)}
 		},

@@ -19,6 +19,8 @@ type Authority struct {
 	IsChanged bool
 	// CertFrom and KeyFrom say where the earlier certificate and key are, if they are to be put back.
 	CertFrom, KeyFrom string
+	// UsedBy names a replica that still uses the CA that is put back, if there is one.
+	UsedBy string
 	// Obstacle says why it must not issue certificates.
 	Obstacle string
 
@@ -69,14 +71,18 @@ func (n *Node) authority(file string, cluster Cluster) *Authority {
 		a.Obstacle = file + " could not be read"
 		return a
 	}
-	if a.IsChanged = n.isChanged(a, cluster); a.IsChanged {
-		a.Certs, a.CertFrom = n.earlier(a, cluster)
+	if n.isChanged(a, cluster) {
+		earlier := n.earlier(a, cluster)
+		if earlier.certs != nil || !n.isUntouched(a, cluster) {
+			a.IsChanged = true
+			a.Certs, a.CertFrom, a.UsedBy = earlier.certs, earlier.from, earlier.usedBy
+		}
 	}
-	switch agrees, differs := n.compare(a, a.Certs, cluster); {
+	switch agrees, differs := compareWithReplicas(a, a.Certs, cluster); {
 	case a.Certs == nil:
 		a.Obstacle = file + " is not the CA that issued this node's certificates, and no copy of that CA was found"
-	case !a.IsChanged && !agrees && differs != "":
-		a.Obstacle = file + " is not the CA " + differs
+	case !a.IsChanged && !agrees && differs != "" && !n.isRecorded(a, a.Certs, cluster):
+		a.Obstacle = file + " is not the CA that " + differs + " has"
 	default:
 		n.findKey(a)
 	}
@@ -96,10 +102,11 @@ func (n *Node) signed(a *Authority, cas []*x509.Certificate) (signed, others []C
 }
 
 // isChanged tells a replaced CA from a replaced leaf certificate. kubeadm writes a CA before the certificates that it signs,
-// so a certificate that was there before the CA speaks against the CA.
+// so a certificate that was there before the CA speaks against the CA. The last healthy run has no say, because the CA may have
+// been renewed or rotated since.
 func (n *Node) isChanged(a *Authority, cluster Cluster) bool {
 	signed, others := n.signed(a, a.Certs)
-	agrees, differs := n.compare(a, a.Certs, cluster)
+	agrees, differs := compareWithReplicas(a, a.Certs, cluster)
 	wasThereBefore := func(c Credential) bool { return n.isNewer(a.Path, n.Modified(c.Path)) }
 	wasIssuedBefore := func(c Credential) bool {
 		return wasThereBefore(c) && n.chain(c)[0].NotBefore.Before(a.Certs[0].NotBefore)
@@ -111,75 +118,57 @@ func (n *Node) isChanged(a *Authority, cluster Cluster) bool {
 		return false
 	case differs != "":
 		return true
+	case n.isNewFrontProxyCA(a, others[0]):
+		return false
 	case len(signed) == 0:
-		return len(others) > 1 || wasThereBefore(others[0])
+		return len(others) > 1 || wasThereBefore(others[0]) || n.hasOtherKey(a)
 	}
 	return len(others) > len(signed) && slices.ContainsFunc(others, wasIssuedBefore) && !slices.ContainsFunc(signed, wasThereBefore)
 }
 
-// compare reports whether the last healthy run or a replica has these CAs, and names one that has others.
-func (n *Node) compare(a *Authority, cas []*x509.Certificate, cluster Cluster) (agrees bool, differs string) {
-	for _, c := range a.users {
-		switch was := cluster.recorded(c.caFlag.role, n.Name, "the CA in --"+c.caFlag.flag); {
-		case strings.Contains(was, "sha256 "+Fingerprint(cas)[:8]):
-			agrees = true
-		case strings.Contains(was, "sha256 "):
-			differs = "that the last healthy run saw"
-		}
-	}
+// isNewFrontProxyCA reports whether the front-proxy CA and its key were created after the only certificate that depends on them.
+// Issuing that certificate finishes the rotation.
+func (n *Node) isNewFrontProxyCA(a *Authority, c Credential) bool {
+	signer := Signer(a.Certs, n.files[KeyOf(a.Path)].Keys)
+	return c.Name == FrontProxyClient && signer != nil && signer.NotBefore.After(n.chain(c)[0].NotBefore)
+}
+
+// hasOtherKey reports whether the CA's key file has a key that belongs to none of its certificates.
+func (n *Node) hasOtherKey(a *Authority) bool {
+	key := n.files[KeyOf(a.Path)].Keys
+	return key != "" && key != host.NoKeys && Signer(a.Certs, key) == nil
+}
+
+// isUntouched reports whether the CA is that of the last healthy run, and was not written after the certificates that it rejects.
+func (n *Node) isUntouched(a *Authority, cluster Cluster) bool {
+	_, others := n.signed(a, a.Certs)
+	isLater := slices.ContainsFunc(others, func(c Credential) bool { return n.isNewer(a.Path, n.Modified(c.Path)) })
+	return n.isRecorded(a, a.Certs, cluster) && !isLater && !n.hasOtherKey(a)
+}
+
+// isRecorded reports whether the CA's file had exactly these certificates in the last healthy run.
+func (n *Node) isRecorded(a *Authority, cas []*x509.Certificate, cluster Cluster) bool {
+	return slices.ContainsFunc(a.users, func(c Credential) bool {
+		was := cluster.recorded(c.caFlag.role, n.Name, "the CA in --"+c.caFlag.flag)
+		return strings.Contains(was, "sha256 "+Fingerprint(cas)[:8])
+	})
+}
+
+// compareWithReplicas reports whether a replica trusts one of these CAs, and names one that does not.
+func compareWithReplicas(a *Authority, cas []*x509.Certificate, cluster Cluster) (agrees bool, differs string) {
 	for _, replica := range cluster.Replicas {
 		theirs := CAsIn(replica.files[a.Path].Certs)
-		if signed, others := replica.signed(a, theirs); len(signed) <= len(others) { // its file was replaced too
+		if !replica.reliesOn(a, theirs) { // its file was replaced too
 			continue
 		}
 		isShared := slices.ContainsFunc(cas, func(c *x509.Certificate) bool { return Signer(theirs, KeyID(c.PublicKey)) != nil })
 		if isShared {
 			agrees = true
 		} else if theirs != nil {
-			differs = "that " + replica.Name + " has"
+			differs = replica.Name
 		}
 	}
 	return agrees, differs
-}
-
-// earlier finds the CA that the file had, in kubeconfigs, copies and replicas. It must have signed more of the components'
-// certificates than the present file, or at least one if the last healthy run or a replica has it too.
-func (n *Node) earlier(a *Authority, cluster Cluster) (best []*x509.Certificate, from string) {
-	var candidates []host.File
-	for _, c := range Credentials(n.Node) {
-		candidates = append(candidates, host.File{Path: c.Path, Certs: n.files[c.Path].CA})
-	}
-	candidates = append(candidates, n.copies...)
-	for _, replica := range cluster.Replicas {
-		candidates = append(candidates, host.File{Path: replica.Name, Certs: replica.files[a.Path].Certs})
-	}
-	present, _ := n.signed(a, a.Certs)
-	most := len(present)
-	for _, f := range candidates {
-		cas := CAsIn(f.Certs)
-		signed, _ := n.signed(a, cas)
-		if agrees, _ := n.compare(a, cas, cluster); agrees && len(signed) > 0 {
-			return slices.DeleteFunc(cas, func(ca *x509.Certificate) bool { return !n.hasIssued(a, ca) && !n.isVouchedFor(a, ca, f, cluster) }), f.Path
-		}
-		if len(signed) > most {
-			// The file may be a bundle, with CAs that this component must not trust.
-			best, from, most = slices.DeleteFunc(cas, func(ca *x509.Certificate) bool { return !n.hasIssued(a, ca) }), f.Path, len(signed)
-		}
-	}
-	return best, from
-}
-
-// hasIssued reports whether one CA has signed a component's certificate.
-func (n *Node) hasIssued(a *Authority, ca *x509.Certificate) bool {
-	signed, _ := n.signed(a, []*x509.Certificate{ca})
-	return len(signed) > 0
-}
-
-// isVouchedFor reports whether a replica trusts a CA of a file, or the last healthy run saw that very file.
-func (n *Node) isVouchedFor(a *Authority, ca *x509.Certificate, f host.File, cluster Cluster) bool {
-	byReplica, _ := n.compare(a, []*x509.Certificate{ca}, Cluster{Replicas: cluster.Replicas})
-	byRecord, _ := n.compare(a, CAsIn(f.Certs), Cluster{Healthy: cluster.Healthy})
-	return byReplica || byRecord
 }
 
 // findKey sets the obstacle of a CA whose key cannot be used, or finds a copy of a key that a component needs.
@@ -192,7 +181,11 @@ func (n *Node) findKey(a *Authority) {
 	}
 	// The key of an external CA is absent on purpose.
 	if mayPutBack := isKnown && (n.isNamed(file) || (a.IsChanged && !key.Missing)); signer == nil && mayPutBack {
-		if i := slices.IndexFunc(n.copies, func(f host.File) bool { return Signer(a.Certs, f.Keys) != nil }); i >= 0 {
+		isCurrentKey := func(f host.File) bool {
+			ca := Signer(a.Certs, f.Keys)
+			return ca != nil && n.successor(a, ca, a.Certs) == nil
+		}
+		if i := slices.IndexFunc(n.copies, isCurrentKey); i >= 0 {
 			signer, a.KeyFrom = Signer(a.Certs, n.copies[i].Keys), n.copies[i].Path
 		}
 	}

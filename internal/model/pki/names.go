@@ -132,7 +132,8 @@ func (n *Node) rejectedNames(cert *x509.Certificate, cluster Cluster) (names []s
 
 // namesToIssue returns the names that kubeadm would give a server's certificate, and every other that it is known by.
 // Source: GetAPIServerAltNames and getAltNames in Kubernetes' cmd/kubeadm/app/util/pkiutil.
-func (n *Node) namesToIssue(c Credential, ca *Authority, cluster Cluster) (names []string) {
+func (n *Node) namesToIssue(f Fault, ca *Authority, cluster Cluster) (names []string) {
+	c := f.Credential
 	name, _ := n.kubeletName()
 	etcd, loopback := cluster.Config.Etcd.Local, []string{n.Flag(host.Etcd, "name", name), "localhost", "127.0.0.1", "::1"}
 	switch c.Name {
@@ -141,7 +142,7 @@ func (n *Node) namesToIssue(c Credential, ca *Authority, cluster Cluster) (names
 		for _, server := range append(n.servers(ca), cluster.Config.ControlPlaneEndpoint) {
 			names = append(names, hostOf(server))
 		}
-		names = slices.Concat(names, cluster.Config.APIServer.CertSANs, n.recordedNames(cluster), n.sharedNames(cluster))
+		names = slices.Concat(names, cluster.Config.APIServer.CertSANs, n.lostNames(f, cluster), n.sharedNames(cluster))
 	case EtcdServer:
 		names = slices.Concat(loopback, hostsIn(n.Flag(host.Etcd, "advertise-client-urls", "")), n.localHosts(host.APIServer, "etcd-servers"), etcd.ServerCertSANs)
 	case EtcdPeer:
@@ -158,6 +159,24 @@ func (n *Node) namesToIssue(c Credential, ca *Authority, cluster Cluster) (names
 		}
 	}
 	return usable(names)
+}
+
+// lostNames returns the names that the API server's certificate had before a fault. The last healthy run is the last resort,
+// because names may have been added or removed since.
+func (n *Node) lostNames(f Fault, cluster Cluster) []string {
+	isOwn := func(chain []*x509.Certificate) bool {
+		return n.IsOfAPIServer(chain) && chain[0].VerifyHostname(n.Advertised()) == nil
+	}
+	if f.Kind == LacksName {
+		return n.recordedNames(cluster)
+	}
+	// A running API server keeps its last usable certificate.
+	for _, chain := range append(slices.Clone(cluster.Served), n.chain(f.Credential)) {
+		if isOwn(chain) {
+			return SANs(chain[0])
+		}
+	}
+	return n.recordedNames(cluster)
 }
 
 // sharedNames returns the names in the replicas' serving certificates, except their own.

@@ -29,6 +29,9 @@ type Request struct {
 	// Certs is the CA that is put back, as PEM, and From the copy of the key that is put back.
 	Certs string `json:"certs,omitempty"`
 	From  string `json:"from,omitempty"`
+	// Users are the credentials that the components verify with that CA's file. UsedBy is a replica that still uses the CA.
+	Users  []Name `json:"users,omitempty"`
+	UsedBy string `json:"usedBy,omitempty"`
 
 	// PublicKeys are those that the API server is to trust, as PEM.
 	PublicKeys string `json:"publicKeys,omitempty"`
@@ -87,7 +90,7 @@ func (n *Node) request(f Fault, ca *Authority, cluster Cluster) (r Request, obst
 	if needsKey := f.Name != KubeletConf; ca.Obstacle != "" && (needsKey || ca.Certs == nil) {
 		return r, ca.Obstacle
 	}
-	r.CA, r.Names = Fingerprint(ca.Certs), n.namesToIssue(f.Credential, ca, cluster)
+	r.CA, r.Names = Fingerprint(ca.Certs), n.namesToIssue(f, ca, cluster)
 	r.CommonName, r.Groups = n.kubeadmSubject(f.Credential)
 	_, isNameProven := n.kubeletName()
 	// A client that only needs new dates keeps its subject, which the cluster's RBAC bindings or etcd's users may name.
@@ -163,7 +166,11 @@ func (p Plan) Edit() *edit.File {
 	}
 	for _, a := range p.PutBack {
 		if a.CertFrom != "" {
-			add(edit.PutBackCA, a.Path, Request{Certs: string(certificates.Write(a.Certs))})
+			r := Request{Certs: string(certificates.Write(a.Certs)), UsedBy: a.UsedBy}
+			for _, c := range a.users {
+				r.Users = append(r.Users, c.Name)
+			}
+			add(edit.PutBackCA, a.Path, r)
 		}
 		if a.KeyFrom != "" {
 			add(edit.PutBackCAKey, KeyOf(a.Path), Request{From: a.KeyFrom})

@@ -68,7 +68,9 @@ type SigningKey struct {
 }
 
 // PlanTrust finds the keys in use that an API server does not trust. A key is in use if an API server signs with it, or if it has
-// signed the token of a pod. It returns false if there is no such key, if the nodes may be of different clusters, or if
+// signed the token of a pod. A key that no API server trusts is retired once more pods have tokens of the current keys.
+//
+// It returns false if there is no such key, if the nodes may be of different clusters, or if
 // a restart would make an API server forget a key.
 func PlanTrust(nodes []*Node) (t Trust, found bool) {
 	servers := Servers(nodes)
@@ -107,15 +109,29 @@ func keysInUse(servers []*Node) (keys []SigningKey) {
 			add(n, n.signingFile(private), func(string) bool { return true })
 		}
 	}
-	hasSignedToken := func(id string) bool {
-		return slices.ContainsFunc(servers, func(n *Node) bool { return n.Tokens.Pods[id] > 0 })
+	withCurrentKey := 0
+	for _, key := range keys {
+		withCurrentKey += podsSignedBy(servers, key.ID)
+	}
+	isNeeded := func(id string) bool {
+		pods := podsSignedBy(servers, id)
+		isTrusted := slices.ContainsFunc(servers, func(n *Node) bool { return n.trusts(id) })
+		isRetired := !isTrusted && pods < withCurrentKey
+		return pods > 0 && !isRetired
 	}
 	for _, n := range servers {
 		for _, f := range n.named.SigningKeys {
-			add(n, f, hasSignedToken)
+			add(n, f, isNeeded)
 		}
 	}
 	return keys
+}
+
+func podsSignedBy(servers []*Node, keyID string) (pods int) {
+	for _, n := range servers {
+		pods += n.Tokens.Pods[keyID]
+	}
+	return pods
 }
 
 func (n *Node) signingFile(file string) host.File {

@@ -41,6 +41,7 @@ func TestPlanTrust(t *testing.T) {
 		"the API server may have the only copy of a token's key": {[]signer{{signs: "a", trusts: "b", tokens: "c", runs: true}}, ""},
 		"a copy has the key of a pod's token":                    {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "a"}}, "a from cp-1: cp-1"},
 		"no token needs the key of a copy":                       {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "b"}}, ""},
+		"most tokens have followed a rotation":                   {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "abb"}}, ""},
 		"a retired key stays on its own node":                    {[]signer{{signs: "a", trusts: "ab"}, usual}, ""},
 		"a node has become a separate cluster":                   {[]signer{usual, {signs: "b", trusts: "b", hasOwnCA: true}}, ""},
 	} {

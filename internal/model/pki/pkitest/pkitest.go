@@ -37,6 +37,16 @@ func NewCA(name string, from time.Time) Pair {
 	})
 }
 
+// Renew returns a CA with the same subject and key that is valid for ten years from a time.
+func (ca Pair) Renew(from time.Time) Pair {
+	template := *ca.cert
+	template.NotBefore, template.NotAfter = from, from.AddDate(10, 0, 0)
+	der := must(x509.CreateCertificate(rand.Reader, &template, &template, ca.key.Public(), ca.key))
+	ca.cert = must(x509.ParseCertificate(der))
+	ca.Cert = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	return ca
+}
+
 // A Leaf describes a certificate. By default it has every usage, and is valid for two years from its CA's start.
 type Leaf struct {
 	Name          string
