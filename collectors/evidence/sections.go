@@ -63,6 +63,7 @@ func (p printedLog) identified() bool {
 func (f *textFile) prompt(c segment.Command) {
 	f.releasePaste()
 	f.session.startCommand(c)
+	f.afterKtriage, f.inReport = runsKtriage(c), false
 	f.host.prompt(c)
 	printed := printedLog{strings.Clone(c.Cluster), f.host.machine, strings.Clone(c.Namespace), strings.Clone(c.LogOf), strings.Clone(c.Emitter)}
 	if printed.identified() && printed == f.printed {

@@ -66,6 +66,10 @@ type textFile struct {
 	dumped     objectRef  // the pod of the current section of a dump
 	requests   []logRequest
 
+	headlines    []int // the lines at which a pasted report starts
+	afterKtriage bool  // the last command ran ktriage
+	inReport     bool  // the lines are of a pasted report
+
 	audit              *audit.Tally // shared by all files
 	auditFrom, auditTo time.Time
 	throttled          []logline.Line
@@ -84,8 +88,10 @@ func (e *Evidence) readText(in *input, head []byte) error {
 		return errEncrypted
 	case isBinary(head):
 		return errNotText
+	case isOwnOutput(head):
+		return errOwnOutput
 	}
-	f := &textFile{name: in.name, turn: in.turn, log: e.newLog(in.name), audit: &e.audit}
+	f := &textFile{name: in.name, turn: in.turn, log: e.newLog(in.name), audit: &e.audit, headlines: pastedHeadlines(head)}
 	f.sorter.Emit = f.addToLog
 	f.signs.signs, f.host.signs = &e.signs, &e.signs
 	e.signs.count(func(t *distro.Tally) { t.File(f.name) })
@@ -139,7 +145,7 @@ func (e *Evidence) readParts(in *input, f *textFile, s *segment.Scanner) error {
 		if in.doc != nil {
 			doc.Line, doc.Host = in.doc.Line, cmp.Or(doc.Host, in.doc.Host)
 		}
-		if f.ofAnotherCluster(doc) {
+		if f.afterKtriage || f.ofAnotherCluster(doc) {
 			continue
 		}
 		f.session.addDocument()
@@ -255,6 +261,12 @@ func (f *textFile) sawTool(tool string) {
 
 // add passes a line to the error interpreter.
 func (f *textFile) add(l logline.Line) {
+	if f.isOwnLine(&l) {
+		if len(f.notes) == 0 {
+			f.note(errOwnOutput)
+		}
+		return
+	}
 	if f.signs.line(&l); f.host.read(&l) {
 		return
 	}
