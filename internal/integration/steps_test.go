@@ -87,7 +87,7 @@ func TestStepsFitTheFault(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
-		{"kubeadm/db-corrupted", `(?s)member-replace.*restore-runbook`, "--hash"},
+		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
 		{"kcm-controller-forbidden", `^: kubectl create clusterrolebinding system:controller:replicaset-controller `, "certs"},
 		{"scheduler-forbidden", `crictl stop .*kube-apiserver`, "certs"}, // it has no access reviews to say which binding is gone
 		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
@@ -123,7 +123,7 @@ func TestStepsFitTheFault(t *testing.T) {
 func TestRecoveryStepsDoNotConflict(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
-		{"kubeadm/db-corrupted", `1\. .*etcd-member-replace 2\. Or `, "Not suggested: rebuilding"},
+		{"kubeadm/db-corrupted", `no other member is known`, "etcd-member-replace"},
 		{"postmortems/pm2-etcd-member-removed", `Its peers confirm this: etcd on cp-1 and cp-2\. .*etcd-member-replace --members cp-3 2\. Or `, "also affects etcd"},
 	} {
 		var r report.Report

@@ -13,6 +13,8 @@ type Advice struct {
 	Effect effect.Kind
 	// Guarded says that it runs a ktriage recipe, which checks the invariants again on fresh facts.
 	Guarded bool
+	// FollowsRepair says that it completes an earlier step, which may bring etcd back.
+	FollowsRepair bool
 	// Continues says that it belongs to the problem that reports the unfinished recovery.
 	Continues bool
 	// StartsEmptyEtcd says that it may start the etcd of RunEvidence.StartsEmpty.
@@ -40,6 +42,8 @@ type RunEvidence struct {
 	Members    int      // how many are known, from any source
 	Voters     int      // how many vote, if the member list is known to be complete
 	Down       []string // the voters that are down
+	// Alone says that a member gave no member list, and nothing points to another. Stopped says that it does not run.
+	Alone, Stopped bool
 
 	// The remaining fields are about the member or the process that the problem names.
 	Member      string // empty if it names none
@@ -103,6 +107,10 @@ func (e RunEvidence) reviewEtcdAdvice(a Advice) Veto {
 		if len(e.Down) > 0 && !e.QuorumLost && e.costsQuorum(e.Voters) {
 			return Veto{Why: "etcd would lose quorum; down: " + checks.List(e.Down, 3)}
 		}
+	case effect.MaintainStore: // by hand, a member can be defragmented without quorum
+		if a.Guarded && !a.FollowsRepair && (e.QuorumLost || e.Stopped) {
+			return Veto{Why: "etcd has no quorum"}
+		}
 	case effect.RemoveMember:
 		return Veto{Why: e.againstRemoval()}
 	case effect.RebuildMember:
@@ -124,6 +132,8 @@ func (e RunEvidence) againstRemoval() string {
 	switch {
 	case e.Voters == 1 && e.Members == 1:
 		return "it is the only member"
+	case e.Alone:
+		return "no other member is known (if there is one, pass it in --etcd-endpoints)"
 	case e.QuorumLost:
 		return "etcd has no quorum to change its membership"
 	case e.Member != "" && len(e.Down) > 0 && e.costsQuorum(e.Voters-1):

@@ -19,7 +19,7 @@ const keepSettings = "; before you do, copy any encryption, service account and 
 // review returns the veto against a step, or completes the step.
 func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto, bool) {
 	a := recovery.Advice{
-		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0,
+		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0, FollowsRepair: s.Then,
 		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished, StartsEmptyEtcd: x.startsEmptyEtcd(*s, e),
 	}
 	if x.alsoRestartsEtcd(*s, e) {

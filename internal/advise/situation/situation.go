@@ -5,9 +5,10 @@
 //
 //   - restore, if a member has a leader, an API server reaches etcd, or a majority responds without reporting that it
 //     has no leader. A sole member that started empty does not count.
-//   - remove-member, if it is the only member, or etcd has no quorum or would lose it.
+//   - remove-member, if it is the only known member, or etcd has no quorum or would lose it.
 //   - rebuild-member, likewise, or if the other side started empty, etcd cannot start on the node, or the step has no
 //     guards and --initial-cluster lists only the member.
+//   - maintain-store, if it runs a recipe and etcd has no quorum.
 //   - bootstrap-etcd, if other members exist.
 //   - All of those and change-membership, if the members form several clusters, except to rejoin the majority.
 //   - restart-member, if etcd would lose quorum.
@@ -28,6 +29,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/model/advice"
@@ -91,6 +93,9 @@ func (x Situation) Edits() []checks.Remedy {
 // Steps returns the steps for the remedies that the evidence allows, and why it withholds the others.
 func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []recovery.Veto) {
 	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
+	if node, isAlone := x.loneMember(e); isAlone {
+		e.Alone, e.Stopped = true, len(node.Of(host.Etcd)) == 0
+	}
 	known := decided(x.Snapshot, x.Finding, e)
 	var withheld []withheldStep
 	begun := false // the repair that a remedy with Then completes was offered
