@@ -46,6 +46,8 @@ type Deleting struct {
 	Count int // that are being deleted
 	// Oldest are those that have been for longest, at most maxKept.
 	Oldest []Terminating
+	// SystemCreated is when kube-system was created, or zero.
+	SystemCreated time.Time `json:",omitzero"`
 }
 
 const maxKept = 50
@@ -69,6 +71,9 @@ var Stuck = &collectors.Fact[Deleting]{
 
 func (d *Deleting) add(o *corev1.Namespace) {
 	d.All++
+	if o.Name == "kube-system" {
+		d.SystemCreated = o.CreationTimestamp.UTC()
+	}
 	if o.DeletionTimestamp == nil {
 		return
 	}

@@ -66,11 +66,13 @@ const ownTest = ""
 var needs = map[string]string{
 	"excuseUnsampled":    ownTest, // early_test.go
 	"nameLocalLogs":      "recordings/node/node-bad-flag.tar.gz",
+	"refuteDataLoss":     ownTest, // false_damage_test.go of the integration tests
 	"admitFollowUp":      "nodes/peer-port-blocked",
 	"nameAddressedNodes": "recordings/chronic/kubelet-client-key-swapped.tar.gz",
 	"dropEarlierEffects": "nodes/peer-port-blocked",
 	"admitProxies":       "recordings/chronic/kube-proxy-context-dropped.tar.gz",
 	"endByState":         "recordings/kubeadm/lease-orphaned-workstation.tar.gz",
+	"weighUndated":       ownTest, // false_damage_test.go of the integration tests
 	"compareRoutes":      "nodes/peer-port-blocked",
 	"locateDelay":        "recordings/postmortems/pm2-apf-level-starved.tar.gz",
 	"endByCause":         "recordings/slow/apiserver-at-cpu-limit.tar.gz",

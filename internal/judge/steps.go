@@ -17,6 +17,7 @@ var steps = []step{
 	// Reconcile.
 	{apply: Judge.excuseUnsampled, oneView: true},
 	{apply: Judge.nameLocalLogs, oneView: true},
+	{apply: Judge.refuteDataLoss},
 	{apply: Judge.admitFollowUp, oneView: true},
 	{apply: Judge.nameAddressedNodes},
 	{apply: Judge.dropEarlierEffects, needsDiagnosis: true, oneView: true},
@@ -24,6 +25,7 @@ var steps = []step{
 
 	// End what is over, and weigh what is slow.
 	{apply: Judge.endByState},
+	{apply: Judge.weighUndated},
 	{apply: Judge.compareRoutes},
 	{apply: Judge.locateDelay},
 	{apply: Judge.endByCause, needsDiagnosis: true},

@@ -244,7 +244,7 @@ func (s *Source) device(number string) (name string, disks []string, rotating *b
 // maxEntries bounds what is looked at of a folder.
 const maxEntries = 2000
 
-// etcdData looks at the sizes in etcd's data folder. It opens no file of it.
+// etcdData looks at the sizes in etcd's data folder. It reads only the start of the first WAL file.
 func (s *Source) etcdData(d *host.Disks, dir string) {
 	e := host.EtcdData{Path: s.onNode(dir)}
 	st, err := os.Stat(filepath.Join(s.at(dir), "member/snap/db"))

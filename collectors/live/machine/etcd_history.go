@@ -23,8 +23,8 @@ const (
 	maxRestoredIndex = maxPeers
 )
 
-// initialized returns a member directory's creation time if etcd created it from
-// nothing, and zero otherwise.
+// initialized returns when etcd created a member's data from nothing, or zero if it did not or that is not known.
+// That is the directory's creation time, unless the data is older, as in a copy.
 func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.Time {
 	if _, err := os.Stat(filepath.Join(member, firstWAL)); err != nil {
 		return time.Time{}
@@ -41,6 +41,9 @@ func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.T
 		if copied || index <= maxRestoredIndex || snapshots == keptSnapshots {
 			return time.Time{}
 		}
+	}
+	if first := clusterCreated(filepath.Join(member, firstWAL)); !first.IsZero() && first.Before(created) {
+		return first
 	}
 	return created
 }

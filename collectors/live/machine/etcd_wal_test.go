@@ -1,0 +1,51 @@
+package machine
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
+)
+
+// creation returns the transaction with which an API server creates kube-system.
+func creation(t *testing.T, at time.Time) string {
+	t.Helper()
+	var value bytes.Buffer
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system", CreationTimestamp: metav1.NewTime(at)}}
+	if err := protobuf.NewSerializer(nil, nil).Encode(namespace, &value); err != nil {
+		t.Fatal(err)
+	}
+	key := []byte("/registry/namespaces/kube-system")
+	txn, err := proto.Marshal(&pb.TxnRequest{
+		Compare: []*pb.Compare{{Key: key, Target: pb.Compare_MOD, TargetUnion: &pb.Compare_ModRevision{}}},
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: key, Value: value.Bytes()}}}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(txn)
+}
+
+func TestTheDataDatesACopiedDirectory(t *testing.T) {
+	directory := time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
+	setUp := directory.Add(-time.Hour)
+	for name, test := range map[string]struct {
+		wal  string
+		want time.Time
+	}{
+		"a copy":                            {creation(t, setUp), setUp},
+		"an empty database":                 {"", directory},
+		"kube-system was created again":     {creation(t, directory.Add(time.Minute)), directory},
+		"the WAL ends within the Namespace": {creation(t, setUp)[:100], directory},
+	} {
+		member := sourceWith(t, map[string]string{firstWAL: test.wal}).config.Root
+		if got := initialized(member, directory, nil); !got.Equal(test.want) {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+	}
+}
