@@ -39,6 +39,8 @@ type Bench struct {
 	// healthy is unset from a change until the probes pass again.
 	healthy  bool
 	subjects []*subject
+	// kubernetes is the minor version of the next new cluster. Empty means the newest.
+	kubernetes string
 	// original has each node's configuration files as they were on the new cluster, in a series of repairs.
 	original map[string]map[string]NodeFile
 }
@@ -129,7 +131,7 @@ func (b *Bench) up(ctx context.Context) error {
 		}
 	}
 	_, absent := os.Lstat(b.Dir)
-	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes, Layout: b.Run.Layout}, b.Log); err == nil {
+	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes, Layout: b.Run.Layout, Kubernetes: b.kubernetes}, b.Log); err == nil {
 		return os.WriteFile(owner, nil, 0o644)
 	}
 	if absent != nil {

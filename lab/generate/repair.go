@@ -34,6 +34,8 @@ type Repair struct {
 	// Shared is set if the commands were pasted for another mode or build, which printed the same.
 	Shared bool   `json:"shared,omitempty"`
 	Effect Effect `json:"effect"`
+	// Deliberate is set for a fault that follows a deliberate change.
+	Deliberate Survival `json:"deliberate,omitempty"`
 	// Detail says why nothing was pasted, what still fails, or what the repair has harmed.
 	Detail string `json:"detail,omitempty"`
 	// Seconds is the time from the first command to the verdict.

@@ -69,7 +69,10 @@ func writeRepairTotals(page *strings.Builder, breaking []Trial) {
 		var healed share
 		effects, worseOutside, wide, notCritical := map[Effect]int{}, 0, 0, 0
 		for _, t := range breaking {
-			r := t.Repairs[mode]
+			r, wasTried := t.Repairs[mode]
+			if !wasTried {
+				continue
+			}
 			if !t.External {
 				healed.add(r.Effect == Healed)
 				effects[r.Effect]++
@@ -106,6 +109,9 @@ func (t Trial) title() string {
 
 // summary is the result as a cell of the table.
 func (r Repair) summary() string {
+	if r.Effect == "" {
+		return "not tried"
+	}
 	parts := []string{fmt.Sprintf("**%s** (status %s)", r.Effect, r.Status)}
 	if len(r.Pasted) > 0 {
 		parts[0] = fmt.Sprintf("**%s** after %d s (status %s)", r.Effect, r.Seconds, r.Status)
@@ -113,16 +119,22 @@ func (r Repair) summary() string {
 	for _, p := range r.Pasted {
 		parts = append(parts, fmt.Sprintf("%s# %s (exit code %d)", p.Machine, cell(p.Command), p.Exit))
 	}
+	if r.Deliberate != "" {
+		parts = append(parts, "the deliberate change is "+string(r.Deliberate))
+	}
 	if r.Detail != "" {
 		parts = append(parts, cell(r.Detail))
 	}
 	return strings.Join(parts, "<br>")
 }
 
-// CheckRepairs returns an error for each repair that made the cluster worse.
+// CheckRepairs returns an error for each repair that made the cluster worse, or lost a deliberate change.
 func (r *Results) CheckRepairs() (err error) {
 	for _, t := range r.Trials {
 		for _, mode := range repairModes {
+			if t.Repairs[mode].Deliberate == Lost {
+				err = errors.Join(err, fmt.Errorf("%s: the repair of %s lost the deliberate change", t.ID, r.Name))
+			}
 			if result := t.Repairs[mode]; result.Effect == Worse {
 				err = errors.Join(err, fmt.Errorf("%s, %s: the repair of %s made it worse: %s", t.ID, mode, r.Name, result.Detail))
 			}

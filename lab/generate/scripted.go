@@ -28,6 +28,7 @@ type Fault struct {
 	Repairable *bool         `json:"repairable"`
 	Run        []FaultScript `json:"run"`
 	Undo       []FaultScript `json:"undo"`
+	Deliberate
 
 	digest string
 }
@@ -97,6 +98,8 @@ func (f Fault) validate() error {
 		return errors.New("nodes must be 1 or 3")
 	case f.Repairable == nil:
 		return errors.New("repairable must be true or false")
+	case f.isSequence():
+		return f.validateSequence()
 	}
 	return errors.Join(f.validateScripts("run", f.Run), f.validateScripts("undo", f.Undo))
 }

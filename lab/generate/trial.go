@@ -17,6 +17,9 @@ func (b *Bench) Try(ctx context.Context, c Change) ([]Trial, error) {
 	if b.Run.ThroughFix {
 		return b.tryEdit(ctx, c)
 	}
+	if c.fault.isSequence() {
+		return b.trySequence(ctx, c)
+	}
 	if b.Run.Repairs {
 		return b.tryRepairs(ctx, c)
 	}
