@@ -176,7 +176,7 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 		hasNewerBackup := v.Backup != nil && v.Backup.Saved.After(record.SeenAt(p)) && v.Backup.Digest != p.File.Digest
 		switch {
 		case isOutdated, n.isSuperseded(v, p, record):
-		case hasNewerBackup && v.Digest != p.File.Digest:
+		case hasNewerBackup && v.IsFaulty(): // that of a valid file may be from a failed attempt to repair it
 			return backup
 		default:
 			return Copy{Source: Record, Digest: p.File.Digest, Healthy: record.SeenAt(p)}

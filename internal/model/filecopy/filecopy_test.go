@@ -58,6 +58,7 @@ func TestTheSourceOfAGoodVersion(t *testing.T) {
 		"the record comes first":              {own: withBackup(edited, time.Hour), record: recorded("recorded"), want: "recorded"},
 		"the record has the same":             {own: withBackup(edited, time.Hour), record: recorded("new")},
 		"a recent backup":                     {own: withBackup(edited, time.Hour), want: "backup"},
+		"a backup during a repair":            {own: withBackup(edited, time.Minute), record: recorded("recorded"), want: "recorded"},
 		"a backup after the record":           {own: withBackup(missing, time.Minute), record: recorded("recorded"), want: "backup"},
 		"a correction before any copy":        {own: withBackup(invalid, time.Hour), record: recorded("recorded"), want: "corrected"},
 		"a correction before an old backup":   {own: withBackup(invalid, 100*time.Hour), want: "corrected"},

@@ -40,12 +40,18 @@ func (r Request) takeBackFault() (Result, error) {
 	missing := slices.DeleteFunc(fault, func(i int) bool { return !c[i].isMissing() })
 	result.MayBeOutdated = len(missing) > 1 || slices.Contains(missing, len(c)-1)
 	if !bytes.Equal(result.Text, r.Copy) {
+		if r.isPolicy() && result.MayBeOutdated { // the start of one rule could be joined to the end of another
+			return Result{}, errNotLocated
+		}
 		result.Notes = []string{"takes back only the lines in the diff, and keeps the file's other changes"}
 	}
 	return result, nil
 }
 
-var settingLine = lazyregexp.New(`^\s*(-+ *[\w"'-]|["'\]{}]|\[+[\w"]|[\w./-]+ *[:=]|[a-z]+[A-Z]\w* )`)
+// isPolicy reports whether the file has rules for auditing, admission or authorization. Without one of its lines, a rule matches other requests.
+func (r Request) isPolicy() bool { return r.Type == host.ComponentFile && r.Role == host.APIServer }
+
+var settingLine = lazyregexp.New(`^\s*(- +\S|-+ *[\w"'-]|["'\]{}]|\[+[\w"]|[\w./-]+ *[:=]|[a-z]+[A-Z]\w* )`)
 
 // isStray reports whether an added line sets nothing, as pasted prose or a merge conflict marker does.
 func isStray(r row) bool {
@@ -59,17 +65,19 @@ func (r Request) findSyntaxError(c comparison) selection {
 	for _, i := range c.where(isStray) {
 		stray = append(stray, c.missingIn(c[i].hunk)...)
 	}
+	isInRule := func(i int) bool { return c[i].isAdded() && indentOf(c[i].present) > 0 } // such as a line of a CEL expression
+	if r.isPolicy() && slices.ContainsFunc(stray, isInRule) {
+		stray = nil
+	}
 	for _, rows := range []selection{c.missingEnd(), stray} {
 		if repairs(rows) {
 			return rows
 		}
 	}
-	// Without one of its lines, a rule for auditing, admission or authorization matches other requests.
-	isPolicy := r.Type == host.ComponentFile && r.Role == host.APIServer
 	candidates := slices.DeleteFunc(c.differences(), func(rows selection) bool {
 		first := c[rows[0]]
 		dropsBlock := len(rows) > 1 && c[rows[1]].isAdded()
-		altersRule := isPolicy && first.isAdded() && len(rows) == 1 && indentOf(first.present) > 0
+		altersRule := r.isPolicy() && first.isAdded() && len(rows) == 1 && indentOf(first.present) > 0
 		return dropsBlock || altersRule || !repairs(rows)
 	})
 	return c.only(candidates)

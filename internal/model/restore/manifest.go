@@ -2,12 +2,14 @@ package restore
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/host"
@@ -41,9 +43,31 @@ func (r Request) withLastRun(result Result, notLocated error) (Result, error) {
 			return result, checkKeptPod(r.Mirror.Pod, result.Text)
 		}
 	}
+	if r.mayMirrorBeAltered() {
+		return Result{}, errors.New("the copy and the mirror pod differ in their images or limits, and nothing shows which of them last ran")
+	}
 	return Result{Text: r.Mirror.text, Notes: []string{
 		"rebuilds the manifest from its mirror pod in etcd, because the copy may lack settings that the pod last ran with; comments are not kept",
 	}}, nil
+}
+
+// mayMirrorBeAltered reports whether the mirror pod differs from the copy as it would after kubectl set image, an injected
+// sidecar or a LimitRange. The kubelet ignores those, so they have never run. A newer version that fits the node is an upgrade.
+func (r Request) mayMirrorBeAltered() bool {
+	copied, err := content.ParsePod(r.Copy)
+	if err != nil {
+		return true
+	}
+	repository := func(image string) string { return strings.TrimSuffix(image, ":"+kube.ImageTag(image)) }
+	role := host.ParseManifest("", r.Copy).Role
+	isSame := func(was, is corev1.Container) bool {
+		isNewer := repository(was.Image) == repository(is.Image) && setup.IsDowngrade(is.Image, was.Image)
+		isUpgrade := isNewer && putback.VersionObstacle(r.Node, role, is.Image) == ""
+		return (was.Image == is.Image || isUpgrade) && equality.Semantic.DeepEqual(was.Resources.Limits, is.Resources.Limits)
+	}
+	mirror := r.Mirror.Pod.Spec
+	return !slices.EqualFunc(copied.Spec.Containers, mirror.Containers, isSame) ||
+		!slices.EqualFunc(copied.Spec.InitContainers, mirror.InitContainers, isSame)
 }
 
 // lostSinceCopy returns the changes from the copy to the last run that a text lacks. It does not compare the text with the mirror

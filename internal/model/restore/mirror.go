@@ -26,6 +26,11 @@ type Mirror struct {
 func MirrorOf(stored *corev1.Pod) *Mirror {
 	const kubeletPrefix = "kubernetes.io/config."
 	hasFailed := slices.ContainsFunc(stored.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		exit := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
+		exitedAtStart := exit != nil && exit.ExitCode != 0 && exit.FinishedAt.Sub(exit.StartedAt.Time) < time.Minute
+		if exitedAtStart && !s.Ready {
+			return true
+		}
 		hasRun := s.LastTerminationState.Terminated != nil
 		return s.State.Waiting != nil && s.State.Waiting.Reason != "ContainerCreating" && !hasRun
 	})

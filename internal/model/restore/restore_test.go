@@ -29,6 +29,7 @@ func TestOnlyTheFaultIsTakenBack(t *testing.T) {
 	tuned := edited(kubelet, "kind:", "maxPods: 150\nseccompDefault: true\nkind:")
 	mirrored := runtime + "[mirror]\n  endpoint = [\"https://cache\"]\n"
 	stricter := edited(policy, "- level: Metadata", "- level: RequestResponse\n  verbs: [delete]\n- level: Metadata")
+	quieter := edited(policy, "rules:\n", "rules:\n- level: None\n  nonResourceURLs:\n  - /healthz*\n")
 	for name, tt := range map[string]struct {
 		fileType             host.FileType
 		present, error, want string // want is empty for a refusal
@@ -47,6 +48,8 @@ func TestOnlyTheFaultIsTakenBack(t *testing.T) {
 		"a damaged table header":          {host.RuntimeFile, edited(mirrored, "[b]", "[b"), "", mirrored},
 		"a damaged header of a new table": {host.RuntimeFile, edited(mirrored, "[mirror]", "[mirror"), "", ""},
 		"a rule would match more":         {host.ComponentFile, edited(stricter, "[delete]", "[delete"), "", ""},
+		"prose after a rule for URLs":     {host.ComponentFile, quieter + "see the ticket\n", "", quieter},
+		"a cut in a new first rule":       {host.ComponentFile, "kind: Policy\nrules:\n- level: Request\n  ver", "", ""},
 		"two new flags in one line":       {host.UnitFile, "KUBELET_EXTRA_ARGS=--max-pods=150 --bogus=1\n", "unknown flag: bogus", ""},
 		"a wrong level beside a new rule": {
 			host.ComponentFile, edited(stricter, "Metadata", "Metdata"), `rules[2].level: Unsupported value: "Metdata": supported values: "RequestResponse"`, stricter,
@@ -133,6 +136,8 @@ func TestAManifestIsComparedWithWhatLastRan(t *testing.T) {
 		"a minor upgrade":             {Request: Request{Node: scheduler("v1.35.0")}, refusal: "has run v1.35.0"},
 		"only the kubelet is left":    {Request: Request{Node: host.Node{KubeletVersion: "v1.35.0"}}, refusal: "kubelet has v1.35.0"},
 		"a new copy without auditing": {Request: Request{Mirror: mirrorOf(t, hardened), Saved: ranAt.Add(time.Hour)}, refusal: "audit logging"},
+		"a mirror of another image":   {Request: Request{Mirror: mirrorOf(t, edited(recorded, "registry.k8s.io", "example.com"))}, refusal: "which of them last ran"},
+		"a mirror of an older image":  {Request: Request{Mirror: mirrorOf(t, edited(recorded, "v1.34.2", "v1.34.1"))}, refusal: "which of them last ran"},
 		"a valid, newer file":         {Request: Request{Present: []byte(edited(recorded, "v1.34.2", "v1.34.3"))}, refusal: "v1.34.3"},
 	} {
 		tt.Type, tt.Copy = host.ManifestFile, []byte(recorded)
@@ -142,6 +147,18 @@ func TestAManifestIsComparedWithWhatLastRan(t *testing.T) {
 		}
 		if tt.refusal == "" && (err != nil || string(got.Text) != tt.want) {
 			t.Errorf("%s: got %v and\n%s", name, err, got.Text)
+		}
+	}
+}
+
+func TestACrashLoopIsNoLastRun(t *testing.T) {
+	pod := mirrorOf(t, recorded).Pod.Pod
+	pod.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "hash"}
+	exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}
+	for _, isReady := range []bool{true, false} {
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Ready: isReady, LastTerminationState: exited}}
+		if got := MirrorOf(&pod) != nil; got != isReady {
+			t.Errorf("ready=%v: got a mirror: %v", isReady, got)
 		}
 	}
 }
