@@ -78,7 +78,11 @@ func (d difference) report(p *checks.Pass) {
 	// The record knows the cluster's own settings, which may be others than the defaults.
 	if r, ok := fromRecord(history, d.ref); ok && recorded == nil && !edit.RevertOf(r.Action).IsUnsafe() {
 		r.Cost.Confined = d.Needed
-		d.repair = slices.Concat([]checks.Remedy{r}, d.repair)
+		if d.hasSmallerRepair(history) {
+			d.repair = append(d.repair, r)
+		} else {
+			d.repair = slices.Concat([]checks.Remedy{r}, d.repair)
+		}
 	}
 	for i, r := range d.repair {
 		if d.object == nil && r.Unless == onPurpose {
@@ -86,6 +90,15 @@ func (d difference) report(p *checks.Pass) {
 		}
 	}
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
+}
+
+// hasSmallerRepair reports whether the difference's own repair changes one setting, while the record would take back several.
+func (d difference) hasSmallerRepair(h healthy.History) bool {
+	if d.field == "replicas" { // the record restores only their number
+		return false
+	}
+	editsOneSetting := d.field != "" && len(d.repair) > 0 && d.repair[0].Action != nil && d.repair[0].Cost.GivesUp == ""
+	return editsOneSetting && !h.IsOneEdit(d.ref.Kind, strings.TrimPrefix(d.ref.Namespace+"/"+d.ref.Name, "/"))
 }
 
 // withValues records the good value and the present one.

@@ -10,13 +10,15 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	model "github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // fromRecord returns the repair that makes an object as it was in the last healthy run, if the record allows one.
 // The repair of a change that data may depend on has no command, and gives the safe way.
 func fromRecord(h healthy.History, object objects.Ref) (r checks.Remedy, ok bool) {
-	o := h.Revert(object.Kind, strings.TrimPrefix(object.Namespace+"/"+object.Name, "/"))
+	name := strings.TrimPrefix(object.Namespace+"/"+object.Name, "/")
+	o := h.Revert(object.Kind, name)
 	if o == nil {
 		return r, false
 	}
@@ -32,6 +34,9 @@ func fromRecord(h healthy.History, object objects.Ref) (r checks.Remedy, ok bool
 	case c.Op == edit.Delete:
 		r.Title = "delete " + object.String() + ", which did not exist in " + healthy.Source
 		r.Unless = "the " + object.Kind + " was created on purpose"
+		r.Cost.GivesUp = model.LostByDeleting(object.Kind)
+	case len(changes) == 1 && c.Op == edit.RestoreTemplate:
+		r.Title = fmt.Sprintf("restore the pod template of %s from its previous revision", object)
 	case c.Op == edit.Create:
 		r.Title = "create " + object.String() + " again from the record of " + healthy.Source + ", which lacks most annotations"
 		r.Unless = "the " + object.Kind + " was deleted on purpose"
@@ -41,6 +46,9 @@ func fromRecord(h healthy.History, object objects.Ref) (r checks.Remedy, ok bool
 		r.Title = fmt.Sprintf("remove %s from %s, as in %s", c.Name, object, healthy.Source)
 	default:
 		r.Title = fmt.Sprintf("restore %s of %s as in %s", checks.List(changedParts(changes), 3), object, healthy.Source)
+	}
+	if object.Kind == "ConfigMap" && !h.IsOneEdit(object.Kind, name) {
+		r.Cost.GivesUp = "every edit of the ConfigMap since that run"
 	}
 	if len(changes) < len(o.Changes) {
 		r.Title += andRestart(object.Name)

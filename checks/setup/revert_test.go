@@ -107,4 +107,19 @@ func TestTheRecordComesBeforeTheDefault(t *testing.T) {
 			}
 		}
 	}
+	for _, tt := range []struct {
+		name         string
+		replace      []string
+		target, want string
+	}{
+		{"a typo after tuning", []string{"cache 30", "cache 90", "kubernetes cluster", "kubernets cluster", "Version: '1'", "Version: '2'"},
+			"configmap/coredns/kubernets", "system --rename-plugin kubernets=kubernetes --restart deployment/coredns"},
+		{"no replicas after a new template", []string{"replicas: 5", "replicas: 0", "generation: 2", "generation: 4", "dnsPolicy: Default", "dnsPolicy: None"},
+			"deployment/coredns/replicas", "system --set spec.replicas=5"},
+	} {
+		broken := strings.NewReplacer(tt.replace...).Replace(own) + record
+		if got := changesOf(firstRepair(t, checktest.Findings(t, broken, AddonDefaults), tt.target)); !strings.HasSuffix(got, tt.want) {
+			t.Errorf("%s: got %s, want only %s", tt.name, got, tt.want)
+		}
+	}
 }

@@ -39,7 +39,7 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	describeChange(v, x, now)
 	s := setup.Suspect{
 		Setting: x.Name, File: x.File, Old: x.Others, New: x.Value, Source: strings.Join(x.Siblings, ", "),
-		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: mentions(x),
+		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: append(mentions(x), setup.ErrorWords(x.Name)...),
 	}
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
 	if x.Program == condition.Runtime || (x.Program == condition.Kubelet && x.Aspect == sibling.UnitSettings) {

@@ -9,9 +9,8 @@
 // For a failing add-on, it can be an edit of the add-on's workload or ConfigMap.
 // In an outage, it can also be a webhook, policy binding or APIService that was just created.
 //
-// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. If a recent
-// state of the same file is known, the step also restores the other settings that have changed since. Otherwise it keeps
-// them, because they may be deliberate. Such a step comes first, without a read-only step.
+// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. It keeps the file's
+// other changes, because they may be deliberate. Such a step comes first, without a read-only step.
 // An undo that lowers a capacity, such as maxPods, says what must fit first.
 // It has a command only if ktriage fix measures the present use.
 //

@@ -19,7 +19,7 @@ func TestTheFirstRepairUndoesAProcedure(t *testing.T) {
 	}{
 		"cgroup-driver":        {checks.Critical, "SystemdCgroup to false", "ktriage fix revert "},
 		"cluster-cidr":         {checks.Critical, "set --cluster-cidr=10.244.0.0/16", "ktriage fix manifest kube-controller-manager"},
-		"coredns-restarted":    {checks.Warning, "restore data.Corefile of ConfigMap kube-system/coredns", "ktriage fix revert "},
+		"coredns-restarted":    {checks.Warning, `correct "proxy" to "forward"`, "ktriage fix revert "},
 		"copy-is-started":      {checks.Critical, "keep kube-apiserver.yaml", "--remove-copy kube-apiserver.yaml.bak --discard-running"},
 		"data-dir-not-mounted": {checks.Critical, "start etcd on the data in /var/lib/etcd: ", "s|--data-dir=/var/lib/etcd-restored$|--data-dir=/var/lib/etcd|"},
 		"signing-key":          {checks.Critical, "add the public key of /root/pki.bak/sa.pub on cp-1", "ktriage fix revert "},

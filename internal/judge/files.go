@@ -19,6 +19,9 @@ func (r Result) ChangedFiles() []filecopy.Change {
 	fleet, stored := sibling.Read(r.Entities()), r.Stored()
 	settings := fleet.Changes(stored)
 	return slices.DeleteFunc(files, func(f filecopy.Change) bool {
+		if f.Good.Source == filecopy.Correction { // it takes nothing back
+			return false
+		}
 		if f.Good.Source == filecopy.Record && fleet.WasUpgraded(c.Program(f.Role), f.Node, stored) {
 			return true
 		}

@@ -69,10 +69,12 @@ func TestARevertRestoresTheManifest(t *testing.T) {
 			of(sibling.Container, "image", "registry.k8s.io/kube-apiserver:v1.34.33", "registry.k8s.io/kube-apiserver:v1.34.3")}},
 		{"a probe's port", []string{"probe-port", "6444"}, []sibling.Change{
 			of(sibling.Probes, "livenessProbe", "10.0.0.1:6444/livez", "10.0.0.1:probe-port/livez")}},
-		{"a probe's scheme and timeout", []string{"HTTPS", "HTTP", "Seconds: 15", "Seconds: 1"}, []sibling.Change{
-			of(sibling.PodFields, "livenessProbe.scheme", "HTTP", "HTTPS"), of(sibling.PodFields, "livenessProbe.timeoutSeconds", "1", "15")}},
-		{"a user and a variable", []string{"    command:", "    securityContext:\n      runAsUser: 1000\n    env:\n    - name: HTTPS_PROXY\n      value: http://p\n    command:"}, []sibling.Change{
-			of(sibling.PodFields, "securityContext.runAsUser", "1000", ""), of(sibling.PodFields, "env.HTTPS_PROXY", "http://p", "")}},
+		{"a probe's scheme", []string{"HTTPS", "HTTP"}, []sibling.Change{of(sibling.PodFields, "livenessProbe.scheme", "HTTP", "HTTPS")}},
+		{"a probe's timeout", []string{"Seconds: 15", "Seconds: 1"}, []sibling.Change{of(sibling.PodFields, "livenessProbe.timeoutSeconds", "1", "15")}},
+		{"a user", []string{"    command:", "    securityContext:\n      runAsUser: 1000\n    command:"}, []sibling.Change{
+			of(sibling.PodFields, "securityContext.runAsUser", "1000", "")}},
+		{"a variable", []string{"    command:", "    env:\n    - name: HTTPS_PROXY\n      value: http://p\n    command:"}, []sibling.Change{
+			of(sibling.PodFields, "env.HTTPS_PROXY", "http://p", "")}},
 		{"the pod's network", []string{"hostNetwork: true", "hostNetwork: false"}, []sibling.Change{of(sibling.PodFields, "spec.hostNetwork", "false", "true")}},
 		{"a hostPath", []string{"path: /etc/kubernetes/pki", "path: /etc/kubernetes/pky"}, []sibling.Change{
 			of(sibling.HostPaths, "the hostPath of /etc/kubernetes/pki", "/etc/kubernetes/pky", "/etc/kubernetes/pki")}},
@@ -169,5 +171,19 @@ func TestTheServerOfAKubeconfigIsReverted(t *testing.T) {
 	const want = "fix kubeconfig scheduler --set-server https://10.0.0.1:6443"
 	if r := (patient{}).undoOne(x); !hasEdit(r) || strings.Join(r.Action.Args(), " ") != want {
 		t.Errorf("got %+v, want %s", r, want)
+	}
+}
+
+func TestAProtectionEndsOnlyIfItIsBlamed(t *testing.T) {
+	changes := []sibling.Change{
+		recordedChange(condition.APIServer, sibling.Flags, "--request-timeout", "1ms", ""),
+		recordedChange(condition.APIServer, sibling.Flags, "--audit-policy-file", "/etc/audit/policy.yaml", ""),
+	}
+	p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
+	for i, wantLost := range []string{"", "audit logging"} {
+		r := undoTogether(changes[i], changes, p.undoOne)
+		if got := r.Action.(*edit.File).Changes; len(got) != 1 || r.Cost.GivesUp != wantLost {
+			t.Errorf("%s: got %v, which gives up %q; want one change and %q", changes[i].Name, got, r.Cost.GivesUp, wantLost)
+		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -25,7 +24,7 @@ var (
 var dependentSettings = [][]string{
 	leaseTimings, raftTimings,
 	{"kube-api-qps", "kube-api-burst"}, {"auto-compaction-*"}, {"oidc-*"},
-	{"authorization-mode", "authorization-config", "authorization-webhook-*"}, {"enable-admission-plugins", "disable-admission-plugins"},
+	{"authorization-mode", "authorization-config", "authorization-webhook-*"},
 	{"audit-webhook-*"}, {"env.*_PROXY", "env.*_proxy"},
 	{"allocate-node-cidrs", "cluster-cidr", "node-cidr-mask-size*"},
 	{"tls-cert-file", "tls-private-key-file"}, {"etcd-certfile", "etcd-keyfile"}, {"kubelet-client-*"}, {"proxy-client-*"},
@@ -50,6 +49,12 @@ func needsItsPlugins(a, b string) bool {
 	return a == "--admission-control-config-file" && b == "--enable-admission-plugins"
 }
 
+// wouldOverlap reports whether the undo of x alone would leave an admission plugin both enabled and disabled.
+func wouldOverlap(x, y sibling.Change) bool {
+	areLists := strings.HasSuffix(x.Name, "able-admission-plugins") && strings.HasSuffix(y.Name, "able-admission-plugins")
+	return areLists && slices.ContainsFunc(strings.Split(x.Others, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
+}
+
 // mayShareEdit reports whether y is another setting that the edit which made x may have changed.
 func mayShareEdit(x, y sibling.Change) bool {
 	isSetting := x.Aspect != sibling.Files && y.Aspect != sibling.Files
@@ -62,26 +67,25 @@ func mayShareEdit(x, y sibling.Change) bool {
 // dependingOn returns the changes without which x cannot be undone.
 func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
 	return slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool {
-		return !mayShareEdit(x, y) || !(dependOnEachOther(x.Name, y.Name) || needsItsPlugins(x.Name, y.Name))
+		return !mayShareEdit(x, y) || !(dependOnEachOther(x.Name, y.Name) || needsItsPlugins(x.Name, y.Name) || wouldOverlap(x, y))
 	})
 }
 
-// oneProcedure is how long before an edit its file must have been seen, for all differences to count as one change.
-const oneProcedure = 24 * time.Hour
-
-// changedTogether reports whether two settings differ from a recent state of their own file. A file has one modification time
-// for all of its settings, so a difference from an old record, a replica or kubeadm may come from a separate, deliberate edit.
-// Settings that were given the same address count too.
-func changedTogether(x, y sibling.Change) bool {
-	isRecent := !x.Changed.IsZero() && x.Changed.Sub(cmp.Or(x.Healthy, x.Saved)) < oneProcedure
+// isSameMistake reports whether y belongs to the mistake that x is blamed for. Having changed since the same record or backup
+// is not enough, because y may come from a separate, deliberate edit.
+func isSameMistake(x, y sibling.Change) bool {
+	if y.IsRoutine() || setup.ProtectionLost(y.Program, backOf(y)) != "" {
+		return false
+	}
+	isBroken := y.Broken != "" || (y.Needed && y.Edit == setup.Removed)
 	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
 	hasSameAddress := slices.ContainsFunc(newAddresses(x), func(ip string) bool { return slices.Contains(newAddresses(y), ip) })
-	return (x.ChangedTogether && y.ChangedTogether && isRecent) || isOneOverride || hasSameAddress
+	return isBroken || isOneOverride || hasSameAddress
 }
 
-// isLost reports whether the container runtime's configuration lacks a setting that the other nodes have.
+// isLost reports whether the container runtime's configuration lacks a setting that it had, or that the other nodes have.
 func isLost(x sibling.Change) bool {
-	return x.Aspect == sibling.RuntimeConfig && x.Source == sibling.Replica && x.Value == ""
+	return x.Aspect == sibling.RuntimeConfig && (x.Source == sibling.Replica || x.ChangedTogether) && x.Value == ""
 }
 
 // fewestLost is how many lost settings show that a file was overwritten, as by a package upgrade (heuristic).
@@ -119,7 +123,7 @@ func furtherSettings(instructions []string) string {
 	return text
 }
 
-// undoTogether extends the undo of x to the settings that depend on it, and to those that changed with it and are safe to
+// undoTogether extends the undo of x to the settings that depend on it, and to those that belong to the same mistake and are safe to
 // restore. It only names the file's other differences.
 func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.Change) checks.Remedy) checks.Remedy {
 	r, joined := undo(x), dependingOn(x, others)
@@ -142,7 +146,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		// A guard that refuses the further setting would refuse the whole repair. A flag that repeats the default can still
 		// hide another value in the configuration file, so the values are not compared.
 		mayBeRefused := setup.RowOf(y.Program, backOf(y)).Hazard.Guard == setup.Drained
-		return (changedTogether(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Name))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
+		return (isSameMistake(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Name))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
 	}
 	var left []string
 	for _, y := range others {

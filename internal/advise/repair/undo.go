@@ -69,8 +69,19 @@ func (p patient) undoOne(x sibling.Change) checks.Remedy {
 	if x.Aspect == sibling.KubeletConfig && !x.Pending && slices.Contains(copiedIntoPods, x.Name) {
 		r.Title += "; then recreate the pods that started with the wrong value"
 	}
+	if hasEdit(r) {
+		r.Cost.GivesUp = addClause(r.Cost.GivesUp, " and ", lossOf(x))
+	}
 	r.On = strings.Join(x.Nodes, ",")
 	return r
+}
+
+// lossOf names the protection or the upgrade that the undo of a change gives up, or returns "".
+func lossOf(x sibling.Change) string {
+	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Others) {
+		return "the upgrade to " + shown(x)
+	}
+	return string(setup.ProtectionLost(x.Program, backOf(x)))
 }
 
 // copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.

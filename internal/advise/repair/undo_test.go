@@ -137,7 +137,7 @@ func TestWhatIsUndoneTogether(t *testing.T) {
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
-		{"another change since a recent healthy run", recorded(lease), recorded(unrelated), alone + " --remove-flag min-resync-period", "in the same edit, remove --min-resync-period"},
+		{"another change since a recent healthy run stays", recorded(lease), recorded(unrelated), alone, "keeps them: --min-resync-period"},
 		{"another change since an old healthy run stays", weeksLater(recorded(lease)), weeksLater(recorded(unrelated)), alone, "keeps them: --min-resync-period"},
 		{"so does one of an unknown time", undated(recorded(lease)), undated(recorded(unrelated)), alone, "keeps them: --min-resync-period"},
 		{"a flag of unknown age is only named", lease, unrelated, alone, "keeps them: --min-resync-period"},
@@ -229,8 +229,8 @@ func TestAReplacedIssuerIsAddedAgain(t *testing.T) {
 func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 	added := func(flag, value string) sibling.Change {
 		return sibling.Change{Program: condition.Kubelet, Unit: "kubelet.service", Edit: setup.Added, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
-			Aspect: sibling.Flags, Name: flag, Value: value, File: "/var/lib/kubelet/kubeadm-flags.env", Siblings: []string{sibling.LastHealthy},
-			Healthy: time.Unix(1, 0), Changed: time.Unix(600, 0), ChangedTogether: true,
+			Aspect: sibling.Flags, Name: flag, Value: value, File: "/etc/default/kubelet", Siblings: []string{sibling.UnitFile},
+			Source: sibling.UnitDefault, Changed: time.Unix(600, 0),
 		}}
 	}
 	blamed := added("--container-runtime", "remote")
@@ -238,7 +238,8 @@ func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 		other sibling.Change
 		want  int
 	}{
-		{added("--v", "4"), 2},
+		{added("--v", "4"), 1},
+		{added("--network-plugin", "cni"), 2},
 		{added("--container-runtime-endpoint", "unix:///run/other.sock"), 1},
 		{added("--container-runtime-endpoint", "unix:///run/containerd/containerd.sock"), 1}, // the default
 	} {

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // ruleChanges lists the kinds of objects that set rules for other people's workloads and clients, and the changes that can
@@ -24,15 +25,6 @@ var ruleChanges = map[string][]origin.Action{
 	"LimitRange":                 {origin.Created, origin.Written},
 	"PriorityLevelConfiguration": {origin.Written},
 	"FlowSchema":                 {origin.Written},
-}
-
-// hooks has the kinds of objects that put something into the path of other people's requests from when they are created, and
-// what is lost by deleting one.
-var hooks = map[string]string{
-	policyBinding:                    "the policy's validation of the requests that this binding selects",
-	"ValidatingWebhookConfiguration": "the validation of requests by every webhook in this configuration",
-	"MutatingWebhookConfiguration":   "the changes that its webhooks make to objects, such as injected sidecars",
-	"APIService":                     "the API that it serves",
 }
 
 const policyBinding = "ValidatingAdmissionPolicyBinding"
@@ -137,8 +129,8 @@ func (x Situation) undoOf(o origin.Origin, steps []advice.Step, status checks.St
 	switch {
 	case hasRepair:
 		return r, false
-	case hooks[o.Kind] != "" && o.Action == origin.Created:
-		r.Unless, r.Cost.GivesUp = "you can make that "+o.Kind+" work now", hooks[o.Kind]
+	case setup.LostByDeleting(o.Kind) != "" && o.Action == origin.Created:
+		r.Unless, r.Cost.GivesUp = "you can make that "+o.Kind+" work now", setup.LostByDeleting(o.Kind)
 		hasCommand := slices.ContainsFunc(steps, func(s advice.Step) bool { return s.Role == checks.Repair && s.CanBePasted() })
 		return r, status == checks.Critical && !hasCommand
 	case !isRule:

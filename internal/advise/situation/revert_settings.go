@@ -23,8 +23,6 @@ type link int
 
 const (
 	unlinked link = iota
-	upstream      // it serves a function that the failing one needs
-	own           // it belongs to the instance that fails
 	serves        // it serves the failing function
 	named         // a finding of the problem refers to it
 )
@@ -75,7 +73,7 @@ func (x Situation) WithSettingReverted(steps []advice.Step, p diagnose.Problem) 
 		isSameFile := c.File == best.File && (c.file != nil || best.file != nil)
 		return c.link == best.link && !isSameFile && c.steps[0].Line.Text != best.steps[0].Line.Text
 	}
-	if best.link < serves && slices.ContainsFunc(linked, isRival) { // nothing says which of them it is
+	if best.link < named && slices.ContainsFunc(linked, isRival) { // nothing says which of them it is
 		return steps, nil
 	}
 	if best.file != nil { // the report has the file's time already
@@ -160,25 +158,18 @@ func linkOf(c change, p diagnose.Problem, now time.Time) link {
 	isKnown := p.Confidence == diagnose.Confirmed && trait.ClassOf(p.Condition) == trait.Specific
 	isUndated := onset.IsZero() || !onset.Before(now)
 	isTimely := precedes(triggerWithin) || (isUndated && !isKnown && now.Sub(s.At) < triggerWithin)
-	if !isTimely || s.Edit == setup.Custom {
+	if !isTimely || s.Edit == setup.Custom || s.IsRoutine(c.programs) {
 		return unlinked
 	}
 	failing := failingFunctions(p)
 	servesOneOf := func(functions []function.Function) bool {
 		return slices.ContainsFunc(functions, func(f function.Function) bool { return slices.Contains(s.Serves, f.Failure()) })
 	}
-	programs, _ := diagnose.Locate(p.Root)
 	switch {
 	case s.Object != "" && !servesOneOf(addOnFunctions(p)): // WithObjectReverted has the objects that a problem was traced to
 		return unlinked
 	case servesOneOf(failing):
 		return serves
-	case isKnown, p.Status() != checks.Critical:
-		return unlinked
-	case len(programs) == 1 && slices.Contains(c.programs, programs[0]):
-		return own
-	case servesOneOf(neededBy(failing)):
-		return upstream
 	}
 	return unlinked
 }
@@ -206,11 +197,5 @@ func failingFunctions(p diagnose.Problem) []function.Function {
 func addOnFunctions(p diagnose.Problem) []function.Function {
 	return slices.DeleteFunc(slices.Clone(function.All), func(g function.Function) bool {
 		return !slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool { return function.Subject{Finding: f}.IsAddOnOf(g) })
-	})
-}
-
-func neededBy(functions []function.Function) []function.Function {
-	return slices.DeleteFunc(slices.Clone(function.All), func(g function.Function) bool {
-		return !slices.ContainsFunc(functions, func(f function.Function) bool { return f.Needs(g) })
 	})
 }

@@ -64,6 +64,12 @@ func (a settingCandidate) proven() bool {
 	return a.fault || (a.mentioned && a.suspect.Edit != setup.Touched)
 }
 
+// isRoutine reports whether the change is of a kind that an error would name. A new API object is: a rejection names its webhook or policy.
+func (a settingCandidate) isRoutine() bool {
+	isNewObject := a.suspect.Object != "" && a.suspect.Edit == setup.Added
+	return isNewObject || a.suspect.IsRoutine(a.programs)
+}
+
 // explainsFailure reports whether the setting is proven, or one that the failing function cannot do without.
 func (a settingCandidate) explainsFailure() bool { return a.proven() || (a.suspect.Needed && a.served) }
 
@@ -180,6 +186,8 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 		return 0 // the error quotes the new limit, and the old one would reject more
 	case x.reached:
 		return differsWithin
+	case x.isRoutine() && !x.proven() && !reachesLimit(x.suspect, t.all):
+		return 0
 	case !x.mentioned && !(ownProcess && x.located) && t.limitHasRoom(x.suspect):
 		return 0
 	case x.mentioned && (served || x.located || client || ofServer || (x.fault && cause == c.ObjectMissing)):

@@ -151,16 +151,32 @@ func (r reversal) restoresTemplate() bool {
 	was, _ := strconv.Atoi(r.old.Values[Revision])
 	is, _ := strconv.Atoi(r.now.Values[Revision])
 	hasHistory := (r.kind == "Deployment" || r.kind == "DaemonSet") && is > was // else it was deleted and created again
-	return hasHistory && (r.changed("spec.template.") || r.changes[0].Action == Edited)
+	return hasHistory && !r.isScaledToZero() && (r.changed("spec.template.") || r.changes[0].Action == Edited)
+}
+
+// isScaledToZero reports whether a workload was stopped. It then has no pod, so its template cannot be what fails.
+func (r reversal) isScaledToZero() bool {
+	return r.changed(replicas) && r.now.Values[replicas] == "0"
+}
+
+const replicas = "spec.replicas"
+
+// beforeLastEdit is a time at which a workload had its previous revision. That keeps the earlier edits since the record, such as an upgrade.
+func (r reversal) beforeLastEdit() time.Time {
+	recorded := r.changes[0].After
+	if before := r.now.Edited.Add(-time.Second); before.After(recorded) {
+		return before
+	}
+	return recorded
 }
 
 // workloadEdits take the pod template from the workload's own revision history, since a record has only a part of it.
 func (r reversal) workloadEdits() (out []edit.Change) {
-	const replicas, paused, strategy = "spec.replicas", "spec.paused", "spec.updateStrategy.type"
+	const paused, strategy = "spec.paused", "spec.updateStrategy.type"
 	if r.changed("spec.selector") { // it is immutable
 		return nil
 	}
-	if was, err := strconv.Atoi(r.old.Values[replicas]); err == nil && r.changed(replicas) && r.now.Values[replicas] == "0" { // other numbers are an autoscaler's
+	if was, err := strconv.Atoi(r.old.Values[replicas]); err == nil && r.isScaledToZero() { // other numbers are an autoscaler's
 		out = append(out, setOrRemove(replicas, was))
 	}
 	if r.changed(paused) && r.old.Values[paused] == "" {
@@ -170,7 +186,7 @@ func (r reversal) workloadEdits() (out []edit.Change) {
 		out = append(out, setOrRemove(strategy, r.old.Values[strategy]))
 	}
 	if r.restoresTemplate() {
-		out = append(out, edit.Change{Op: edit.RestoreTemplate, Name: r.changes[0].After.UTC().Format(time.RFC3339)})
+		out = append(out, edit.Change{Op: edit.RestoreTemplate, Name: r.beforeLastEdit().UTC().Format(time.RFC3339)})
 	}
 	return out
 }
@@ -277,4 +293,31 @@ func missingTaints(of, in *Part) []taint {
 		return nil
 	}
 	return slices.DeleteFunc(taintsOf(of), func(t taint) bool { return slices.Contains(taintsOf(in), t) })
+}
+
+// IsOneEdit reports whether an object differs from its record in at most one field, or in one place of one file.
+// Its [History.Revert] then cannot take back a second, deliberate change.
+func (h History) IsOneEdit(kind, name string) bool {
+	old := h.Record.Setup.Find(kind, name, "")
+	now := h.now.Find(kind, name, "")
+	if old == nil || now == nil {
+		return true
+	}
+	if kind != "ConfigMap" {
+		return len(differences(old, now)) <= 1
+	}
+	if now.Object == "" { // it has gained something that a record leaves out
+		return false
+	}
+	removed := strings.Split(encode(decode(old.Object)["data"]), `\n`)
+	added := strings.Split(encode(decode(now.Object)["data"]), `\n`)
+	for range 2 { // drop the common lines at the start, and then those at the end
+		for len(removed) > 0 && len(added) > 0 && removed[0] == added[0] {
+			removed = removed[1:]
+			added = added[1:]
+		}
+		slices.Reverse(removed)
+		slices.Reverse(added)
+	}
+	return len(added) == 0 || (len(added) == 1 && len(removed) <= 1)
 }

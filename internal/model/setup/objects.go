@@ -35,3 +35,13 @@ func ObjectServes(kind, name string) []c.Kind {
 	}
 	return nil
 }
+
+// LostByDeleting says what ends with an object that is in the path of other people's requests. It returns "" for other kinds.
+func LostByDeleting(kind string) string {
+	return map[string]string{
+		"ValidatingAdmissionPolicyBinding": "the policy's validation of the requests that this binding selects",
+		"ValidatingWebhookConfiguration":   "the validation of requests by every webhook in this configuration",
+		"MutatingWebhookConfiguration":     "the changes that its webhooks make to objects, such as injected sidecars",
+		"APIService":                       "the API that it serves",
+	}[kind]
+}

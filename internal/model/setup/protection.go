@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"path"
 	"slices"
 	"strings"
 
@@ -57,11 +56,8 @@ func ProtectionLost(p c.Program, change Change) Protection {
 		return entriesLost("admission by ", change.To, change.From)
 	}
 	for _, rule := range protectionRules {
-		for pattern := range strings.FieldsSeq(rule.settings) {
-			matches, _ := path.Match(pattern, name) // the patterns are constant
-			if matches && rule.isLostBy(change) {
-				return rule.protection
-			}
+		if matchesAny(rule.settings, name) && rule.isLostBy(change) {
+			return rule.protection
 		}
 	}
 	return ""

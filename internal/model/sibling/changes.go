@@ -38,7 +38,12 @@ type Change struct {
 	Loaded bool
 }
 
-// mostAdded is how many added settings of one instance can all be of its last edit.
+// IsRoutine is [setup.IsRoutine].
+func (x Change) IsRoutine() bool {
+	return setup.IsRoutine(x.Program, setup.Change{Setting: x.Name, From: x.Others, To: x.Value})
+}
+
+// mostAdded is how many added settings of one instance can all be of its last edit. Routine ones are not counted.
 const mostAdded = 3
 
 // Changes lists those of all instances.
@@ -106,7 +111,8 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		if x.Pending && x.Broken == "" && !lost {
 			continue
 		}
-		if out = append(out, x); x.Edit == setup.Added {
+		out = append(out, x)
+		if x.Edit == setup.Added && !x.IsRoutine() {
 			added++
 		}
 	}

@@ -88,6 +88,7 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
 func (f Fleet) unknowable(i *Instance, s Stored, n kubeadm.Node) []string {
 	// kubeadm sets the first three per node, and empties the others if the CA is external.
 	out := slices.Concat(identityFlags, []string{"containerRuntimeEndpoint", "resolvConf", "providerID"})
+	out = append(out, "apiVersion", "kind") // every configuration file needs them
 	flag := func(name string) string { return i.settings[Flags]["--"+name].value }
 	if flag("cluster-signing-cert-file")+flag("cluster-signing-key-file") == "" {
 		out = append(out, "cluster-signing-cert-file", "cluster-signing-key-file")
