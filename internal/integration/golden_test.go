@@ -24,21 +24,28 @@ const (
 // wrong, so that no change goes unseen; TestRecordings holds what it must say.
 func TestGolden(t *testing.T) {
 	t.Parallel()
-	captures := namesBelow(t, recordingsDir, ".tar.gz")
+	testGoldenFiles(t, goldenDir, namesBelow(t, recordingsDir, ".tar.gz"), func(t *testing.T, name string) string {
+		capture := recordingsDir + name + ".tar.gz"
+		var r report.Report
+		judgeRecording(t, capture, &r)
+		run, err := replayed(capture)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return goldenText(r, run.exit)
+	})
+}
+
+// testGoldenFiles requires that a directory has the text of each capture, and nothing else.
+func testGoldenFiles(t *testing.T, dir string, captures []string, textOf func(t *testing.T, name string) string) {
 	if len(captures) == 0 {
-		t.Fatal("no captures in " + recordingsDir)
+		t.Fatal("no captures for " + dir)
 	}
 	for _, name := range captures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			capture, golden := recordingsDir+name+".tar.gz", goldenDir+name+".txt"
-			var r report.Report
-			judgeRecording(t, capture, &r)
-			run, err := replayed(capture)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := goldenText(r, run.exit)
+			golden := dir + name + ".txt"
+			got := textOf(t, name)
 			if *update {
 				if err := os.MkdirAll(filepath.Dir(golden), 0o755); err != nil {
 					t.Fatal(err)
@@ -56,13 +63,13 @@ func TestGolden(t *testing.T) {
 			}
 		})
 	}
-	for _, name := range namesBelow(t, goldenDir, ".txt") {
+	for _, name := range namesBelow(t, dir, ".txt") {
 		if slices.Contains(captures, name) {
 			continue
 		}
 		if !*update {
-			t.Errorf("%s%s.txt has no capture; run with -update to remove it", goldenDir, name)
-		} else if err := os.Remove(goldenDir + name + ".txt"); err != nil {
+			t.Errorf("%s%s.txt has no capture; run with -update to remove it", dir, name)
+		} else if err := os.Remove(dir + name + ".txt"); err != nil {
 			t.Error(err)
 		}
 	}

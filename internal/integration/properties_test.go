@@ -59,29 +59,47 @@ var properties = []property{
 	{"later-capture", laterCapture, firstGone},
 }
 
-func TestPropertiesOfExcerpts(t *testing.T) {
-	t.Parallel()
-	t.Run("catalogue", func(t *testing.T) { testProperties(t, catalogueIncidents(), 6) })
-	t.Run("scripts", func(t *testing.T) { testProperties(t, scriptIncidents(t), 3) })
-	t.Run("incidents", func(t *testing.T) { testProperties(t, writtenIncidents(t), 4) })
-}
-
-func TestPropertiesOfCaptures(t *testing.T) {
+func TestProperties(t *testing.T) {
 	t.Parallel()
 	tier.Need(t, tier.Replay)
-	testProperties(t, captureIncidents(t), 1)
+	count := requireInputs(t)
+	t.Run("catalogue", func(t *testing.T) { testProperties(t, properties, catalogueIncidents(), 6, count) })
+	t.Run("scripts", func(t *testing.T) { testProperties(t, properties, scriptIncidents(t), 3, count) })
+	t.Run("incidents", func(t *testing.T) { testProperties(t, properties, writtenIncidents(t), 4, count) })
+	t.Run("captures", func(t *testing.T) { testProperties(t, properties, captureIncidents(t), 1, count) })
+}
+
+// requireInputs returns a counter. The test fails at its end if a property has had no input in any set.
+func requireInputs(t *testing.T) func(property string, inputs int) {
+	var mu sync.Mutex
+	tested := map[string]int{}
+	t.Cleanup(func() {
+		for name, inputs := range tested {
+			if inputs == 0 {
+				t.Errorf("no input meets the precondition of the property %s", name)
+			}
+		}
+	})
+	return func(property string, inputs int) {
+		mu.Lock()
+		defer mu.Unlock()
+		tested[property] += inputs
+	}
 }
 
 func TestPropertiesOfCorpus(t *testing.T) {
 	t.Parallel()
 	for _, dir := range []string{"cases", "whole"} {
-		t.Run(dir, func(t *testing.T) { testProperties(t, corpusIncidents(t, tier.Corpus(t, dir)), 5) })
+		t.Run(dir, func(t *testing.T) {
+			// TestProperties requires the inputs, because some properties apply only to captures.
+			testProperties(t, properties, corpusIncidents(t, tier.Corpus(t, dir)), 5, func(string, int) {})
+		})
 	}
 }
 
 // testProperties tests each property on the first few incidents that meet its precondition, in an order that the seed decides.
 // A change depends only on the seed and on the names of the property and the incident, so -run can select one.
-func testProperties(t *testing.T, all []incident, few int) {
+func testProperties(t *testing.T, properties []property, all []incident, few int, count func(property string, inputs int)) {
 	if len(all) == 0 {
 		t.Fatal("no inputs")
 	}
@@ -115,6 +133,7 @@ func testProperties(t *testing.T, all []incident, few int) {
 					}
 				})
 			}
+			count(p.name, tested)
 			t.Logf("tested on %d inputs", tested)
 			for _, why := range slices.Sorted(maps.Keys(unmet)) {
 				t.Logf("%d inputs do not meet the precondition: %s", unmet[why], why)
