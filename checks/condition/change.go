@@ -36,6 +36,8 @@ type Change struct {
 	// Limit is the capacity that it bounds, if any. Raised is set if the change allows no less than before.
 	Limit  Limit `json:"-"`
 	Raised bool  `json:"-"`
+	// Conflicts is set if its program rejects the value beside that of another setting.
+	Conflicts bool `json:"-"`
 	// Peripheral is set if its functions depend on it only for requests that their checks do not make.
 	Peripheral bool `json:"-"`
 	// Content is how an object differs from its default in this setting. The record of a healthy run keeps it.

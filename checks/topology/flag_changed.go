@@ -47,6 +47,10 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	}
 	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Others, x.Value)
 	s.Needed = x.Needed && x.Edit == setup.Removed
+	s.Conflicts = x.Fit == sibling.Conflicts
+	if x.Fit == sibling.Bystander { // the error names both sides of the conflict
+		s.Words = nil
+	}
 	if x.Pending { // it explains nothing yet
 		v.Observes(condition.Hazard).Flag(setup.Unloaded)
 		v.Change = s.Change()

@@ -30,6 +30,10 @@ func (j Judge) listChanges(r Result) Result {
 	trouble := j.AllChanges || len(mentions) > 0 || slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Has(c.TooYoung) })
 	all, found := r.Entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
 	changes := sibling.Read(all).Changes(r.Stored())
+	errors := errorsOf(r.Findings)
+	for n, x := range changes {
+		changes[n].List = setup.RepairOfList(x.Forward(), errors)
+	}
 	for _, x := range changes {
 		if x.Aspect == sibling.NetworkConfig && !isOnlyChange(x, changes) && slices.ContainsFunc(r.Findings, shadowsWith(x.File)) {
 			continue
@@ -50,6 +54,20 @@ func (j Judge) listChanges(r Result) Result {
 	}
 	found.Findings = j.reworded(found.Findings)
 	return r.Merge(found, Policy{KeepGaps, SameTarget})
+}
+
+// errorsOf returns the cluster's own messages about what fails now.
+func errorsOf(findings []checks.Finding) string {
+	var messages []string
+	for _, f := range findings {
+		if !f.Status.Bad() || f.Observation.Over() {
+			continue
+		}
+		for _, q := range f.Quotes {
+			messages = append(messages, q.Text)
+		}
+	}
+	return strings.Join(messages, "\n")
 }
 
 // isOnlyChange reports whether no other setting differs in a change's file, as after a typo.

@@ -30,6 +30,9 @@ func serviceEdit(x sibling.Change) *edit.File {
 // restoringInService says what the edit of a service does, and to which of its files.
 func restoringInService(x sibling.Change) string {
 	file := cmp.Or(x.File, x.Unit)
+	if len(x.List.Edits) > 0 {
+		return restoringEntries(x)
+	}
 	if x.Others == "" {
 		return fmt.Sprintf("remove %s from %s", x.Name, file)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/command"
 	record "github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
@@ -179,9 +178,4 @@ func kubeconfigEdit(x sibling.Change) *edit.File {
 		return nil
 	}
 	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Others}}}
-}
-
-// backOf is the change from the present value to the good one.
-func backOf(x sibling.Change) setup.Change {
-	return setup.Change{Setting: x.Name, From: x.Value, To: x.Others}
 }

@@ -2,7 +2,6 @@ package repair
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 
@@ -14,35 +13,6 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-var (
-	leaseTimings = []string{"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period"}
-	raftTimings  = []string{"heartbeat-interval", "election-timeout"}
-)
-
-// dependentSettings has groups of settings, as patterns, that a component validates against each other or uses as one.
-// With a part of a group undone, it may not start.
-var dependentSettings = [][]string{
-	leaseTimings, raftTimings,
-	{"kube-api-qps", "kube-api-burst"}, {"auto-compaction-*"}, {"oidc-*"},
-	{"authorization-mode", "authorization-config", "authorization-webhook-*"},
-	{"audit-webhook-*"}, {"env.*_PROXY", "env.*_proxy"},
-	{"allocate-node-cidrs", "cluster-cidr", "node-cidr-mask-size*"},
-	{"tls-cert-file", "tls-private-key-file"}, {"etcd-certfile", "etcd-keyfile"}, {"kubelet-client-*"}, {"proxy-client-*"},
-	{"cluster-signing-*-file"}, {"cert-file", "key-file"}, {"peer-cert-file", "peer-key-file"},
-	{"tlsCertFile", "tlsPrivateKeyFile"}, {"kubeAPIQPS", "kubeAPIBurst"}, {"imageGC*ThresholdPercent"}, {"evictionSoft*"},
-	{"shutdownGracePeriod*"}, {"serializeImagePulls", "maxParallelImagePulls"}, {"cgroupsPerQOS", "enforceNodeAllocatable", "*ReservedCgroup"},
-}
-
-func dependOnEachOther(a, b string) bool {
-	has := func(group []string, setting string) bool {
-		return slices.ContainsFunc(group, func(pattern string) bool {
-			matches, _ := path.Match(pattern, strings.TrimPrefix(setting, "--")) // the patterns are constant
-			return matches
-		})
-	}
-	return slices.ContainsFunc(dependentSettings, func(group []string) bool { return has(group, a) && has(group, b) })
-}
-
 // needsItsPlugins reports whether the undo of a takes away the configuration of admission plugins that b turned on.
 // The opposite undo leaves the file in place, because it may configure older plugins too.
 func needsItsPlugins(a, b string) bool {
@@ -52,7 +22,7 @@ func needsItsPlugins(a, b string) bool {
 // wouldOverlap reports whether the undo of x alone would leave an admission plugin both enabled and disabled.
 func wouldOverlap(x, y sibling.Change) bool {
 	areLists := strings.HasSuffix(x.Name, "able-admission-plugins") && strings.HasSuffix(y.Name, "able-admission-plugins")
-	return areLists && slices.ContainsFunc(strings.Split(x.Others, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
+	return areLists && slices.ContainsFunc(strings.Split(restored(x).Others, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
 }
 
 // mayShareEdit reports whether y is another setting that the edit which made x may have changed.
@@ -66,15 +36,40 @@ func mayShareEdit(x, y sibling.Change) bool {
 
 // dependingOn returns the changes without which x cannot be undone.
 func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
-	return slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool {
-		return !mayShareEdit(x, y) || !(dependOnEachOther(x.Name, y.Name) || needsItsPlugins(x.Name, y.Name) || wouldOverlap(x, y))
+	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
+	needed := neededInGroup(x, inFile)
+	return slices.DeleteFunc(inFile, func(y sibling.Change) bool {
+		return !slices.Contains(needed, y.Name) && !needsItsPlugins(x.Name, y.Name) && !wouldOverlap(x, y)
 	})
+}
+
+// neededInGroup names the changes of x's group that must go back with it. For example, a tuned --leader-elect-lease-duration
+// stays when an extreme --leader-elect-retry-period is removed.
+func neededInGroup(x sibling.Change, inFile []sibling.Change) (names []string) {
+	group := setup.GroupOf(x.Name)
+	values := x.Beside.With(x.Name, restored(x).Others)
+	var optional []setup.Change
+	for _, y := range inFile {
+		switch {
+		case !group.Has(y.Name):
+		case group.IsTuning && !setup.IsRoutine(y.Program, y.Forward()):
+			names = append(names, y.Name)
+			values = values.With(y.Name, y.Others)
+		default:
+			optional = append(optional, restored(y).Back())
+			values = values.With(y.Name, y.Value)
+		}
+	}
+	for _, change := range group.Completion(values, optional) {
+		names = append(names, change.Setting)
+	}
+	return names
 }
 
 // isSameMistake reports whether y belongs to the mistake that x is blamed for. Having changed since the same record or backup
 // is not enough, because y may come from a separate, deliberate edit.
 func isSameMistake(x, y sibling.Change) bool {
-	if y.IsRoutine() || setup.ProtectionLost(y.Program, backOf(y)) != "" {
+	if y.IsRoutine() || setup.ProtectionLost(y.Program, y.Back()) != "" {
 		return false
 	}
 	isBroken := y.Broken != "" || (y.Needed && y.Edit == setup.Removed)
@@ -145,7 +140,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Others == "")
 		// A guard that refuses the further setting would refuse the whole repair. A flag that repeats the default can still
 		// hide another value in the configuration file, so the values are not compared.
-		mayBeRefused := setup.RowOf(y.Program, backOf(y)).Hazard.Guard == setup.Drained
+		mayBeRefused := setup.RowOf(y.Program, y.Back()).Hazard.Guard == setup.Drained
 		return (isSameMistake(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Name))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
 	}
 	var left []string

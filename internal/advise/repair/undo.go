@@ -41,6 +41,7 @@ func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Rem
 func (p patient) withUndone(changes []sibling.Change) patient {
 	p.flags = maps.Clone(p.flags)
 	for _, x := range changes {
+		x = restored(x)
 		if name := strings.TrimPrefix(x.Name, "--"); x.Aspect == sibling.Flags && p.flags != nil {
 			if p.flags[name] = x.Others; x.Others == "" {
 				delete(p.flags, name)
@@ -52,8 +53,9 @@ func (p patient) withUndone(changes []sibling.Change) patient {
 
 // undoOne takes back one setting. The patient is zero if the program is not a static pod.
 func (p patient) undoOne(x sibling.Change) checks.Remedy {
+	x = restored(x)
 	r := p.undo(x)
-	hazard := setup.HazardOf(x.Program, backOf(x))
+	hazard := setup.HazardOf(x.Program, x.Back())
 	if r.Title == "" || hazard.IsAlwaysRefused() {
 		r = byHand(x)
 	}
@@ -81,7 +83,7 @@ func lossOf(x sibling.Change) string {
 	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Others) {
 		return "the upgrade to " + shown(x)
 	}
-	return string(setup.ProtectionLost(x.Program, backOf(x)))
+	return string(setup.ProtectionLost(x.Program, x.Back()))
 }
 
 // copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.
@@ -105,6 +107,8 @@ func restoring(x sibling.Change) string {
 	source := asIn(x)
 	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	switch {
+	case len(x.List.Edits)+len(x.List.Undecided) > 0:
+		return restoringEntries(x)
 	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.Repair != "":
 		return entry.Repair + " " + x.Name
 	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.IsLimit:
@@ -148,8 +152,7 @@ func restoring(x sibling.Change) string {
 // guards reports whether a component can start without a flag, and then be less secure or run on other data.
 func guards(flag string) bool {
 	name := strings.TrimPrefix(flag, "--")
-	isTiming := slices.Contains(leaseTimings, name) || slices.Contains(raftTimings, name)
-	return (weighty().MatchString(flag) && !isTiming) || stateful(name)
+	return (weighty().MatchString(flag) && !setup.GroupOf(name).IsTuning) || stateful(name)
 }
 
 // mayBeProgress reports whether only the last healthy run speaks for the old value of a weighty flag or of a kubelet setting. The
@@ -203,7 +206,8 @@ const (
 func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	switch {
 	case x.Pending: // a rollback would restart the kubelet on the broken file
-	case x.Edit == setup.Touched, setup.Opens(x.Program, backOf(x), func(name string) string { return p.flags[name] }):
+	case len(x.List.Undecided) > 0:
+	case x.Edit == setup.Touched, setup.Opens(x.Program, x.Back(), func(name string) string { return p.flags[name] }):
 	case x.Aspect == sibling.Flags && p.name != "":
 		r = p.undoFlag(x)
 	case !isExact(x):
@@ -296,7 +300,7 @@ func revertOf(x sibling.Change) *edit.Revert {
 
 // weighDependents withholds an edit if data or credentials may have come to depend on the present value.
 func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
-	d := setup.DependencyOf(x.Program, backOf(x))
+	d := setup.DependencyOf(x.Program, x.Back())
 	isShared := x.Others != "" && (x.Source == sibling.Replica || x.Source == sibling.KubeadmModel)
 	switch {
 	case d.Dependents == "", x.Value == "", lostIssuer(x): // which keeps the present value
@@ -316,6 +320,8 @@ func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.F
 func byHand(x sibling.Change) checks.Remedy {
 	r := checks.Remedy{Title: "revert the last edit of {file}", Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
 	switch {
+	case len(x.List.Undecided) > 0:
+		r.Title = restoring(x)
 	case x.Edit != setup.Touched && x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
 		r.Title = "correct " + x.Name
 	case x.Edit != setup.Touched:

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	c "github.com/ktriage/ktriage/checks/condition"
 )
 
@@ -20,14 +22,27 @@ const routineSettings = `v vmodule log-* logger logging* debug.level metrics met
 // tlsSettings can also make a handshake fail. [ErrorWords] has those errors.
 const tlsSettings = "tls-min-version tlsMinVersion *cipher-suites tlsCipherSuites"
 
-// exactNumbers are patterns for the numbers of which a slightly different value is wrong. Timings that a program validates
-// against each other are among them.
-const exactNumbers = "*port *Port *version *mask-size* leader-elect-* heartbeat-interval election-timeout"
+// exactNumbers are patterns for the numbers of which a slightly different value is wrong.
+const exactNumbers = "*port *Port *version *mask-size*"
+
+// usualTimings bound the timings of elections (heuristics). They must also fit the others of their [Group].
+var usualTimings = map[string]struct{ least, most float64 }{
+	"leader-elect-lease-duration": {10, 180},
+	"leader-elect-renew-deadline": {5, 180},
+	"leader-elect-retry-period":   {0.5, 60},
+	"heartbeat-interval":          {50, 1000},
+	"election-timeout":            {500, 10000},
+}
 
 // IsRoutine reports whether a change is everyday tuning, hardening or an upgrade. For example, --request-timeout=2m is, and
 // --request-timeout=1ms is not. Such a change is blamed only if an error names it, or if its limit is reached.
 func IsRoutine(p c.Program, change Change) bool {
-	switch name := strings.TrimPrefix(change.Setting, "--"); {
+	name := strings.TrimPrefix(change.Setting, "--")
+	if usual, isTiming := usualTimings[name]; isTiming {
+		size, _ := Magnitude(change.To)
+		return change.To == "" || (size >= usual.least && size <= usual.most)
+	}
+	switch {
 	case matchesAny(routineSettings, name), matchesAny(tlsSettings, name):
 		return true
 	case name == "image":
@@ -67,8 +82,54 @@ func isModerate(from, to string) bool {
 // IsRoutine is [IsRoutine] for a setting of one of the programs.
 func (s Suspect) IsRoutine(programs []c.Program) bool {
 	change := Change{Setting: s.Setting, From: s.Old, To: s.New}
-	return s.Object == "" && slices.ContainsFunc(programs, func(p c.Program) bool { return IsRoutine(p, change) })
+	return s.Object == "" && !s.Conflicts && slices.ContainsFunc(programs, func(p c.Program) bool { return IsRoutine(p, change) })
 }
+
+// IsUsuallyDeliberate reports whether the change adds a protection, or reserves a moderate share of a node.
+// It can still stop a function, so it is blamed only if nothing else has changed that could.
+func (s Suspect) IsUsuallyDeliberate(programs []c.Program) bool {
+	back := Change{Setting: s.Setting, From: s.New, To: s.Old}
+	protects := slices.ContainsFunc(programs, func(p c.Program) bool { return ProtectionLost(p, back) != "" })
+	return s.Object == "" && (protects || reservesModerately(s.Setting, s.New))
+}
+
+// reservesModerately reports whether a reservation or an eviction threshold is of a usual size (heuristics).
+func reservesModerately(setting, value string) bool {
+	const (
+		mostCores   = 1
+		mostBytes   = 2 << 30
+		mostPercent = 20
+	)
+	if !matchesAny("kubeReserved.* systemReserved.* evictionHard.* evictionSoft.*", setting) {
+		return false
+	}
+	number, isPercent := strings.CutSuffix(value, "%")
+	q, err := resource.ParseQuantity(number)
+	switch size := q.AsApproximateFloat64(); {
+	case err != nil:
+		return false
+	case isPercent:
+		return size <= mostPercent
+	case strings.HasSuffix(setting, ".cpu"):
+		return size <= mostCores
+	default:
+		return size <= mostBytes
+	}
+}
+
+// ActsOnlyOnItsFunctions reports whether the setting is known, and names no file or address. It then cannot be the cause of an
+// error in another function, and a value that its program rejects is named in the error.
+func (s Suspect) ActsOnlyOnItsFunctions(programs []c.Program) bool {
+	return s.Object == "" && s.Edit != Touched && !s.Needed && !s.Conflicts && slices.ContainsFunc(programs, func(p c.Program) bool {
+		row := RowOf(p, Change{Setting: s.Setting})
+		return row.IsClassified() && row.To == Nothing && !matchesAny(connectionSettings, strings.TrimPrefix(s.Setting, "--"))
+	})
+}
+
+// connectionSettings are patterns for the settings that decide how a program reaches or knows another, besides those with a [Ref].
+const connectionSettings = `master config env.* *hostname* name node-ip *address* *-urls initial-cluster* *Endpoint *-endpoint
+	egress-selector-config-file bootstrap-kubeconfig cert-dir *content-type contentType *cert-auth *auto-tls *-allowed-* *-crl-file
+	tls-max-version tls-sni-cert-key use-service-account-credentials leader-elect-resource-* etcd-servers-overrides`
 
 // ErrorWords returns the errors that a setting causes and that do not name it. Source: crypto/tls.
 func ErrorWords(setting string) [][]string {

@@ -43,8 +43,22 @@ func (i *Instance) addBackups(all []host.Backup) {
 // oneSitting is how long before the last edit of a file another edit can be a step of the same procedure.
 const oneSitting = time.Hour
 
+// isNewerThanRecord reports whether the operator saved the backup after the last healthy run had seen the instance.
+// A journal entry does not count, because it may hold what a repair has replaced.
+func (b backup) isNewerThanRecord(i *Instance, s Stored) bool {
+	if s.Healthy == nil || b.Edit != "" {
+		return false
+	}
+	aspect := Flags
+	if b.Manifest == nil {
+		aspect = KubeletConfig
+	}
+	return b.Modified.After(s.Healthy.SeenAt(s.Healthy.Setup.Find(string(i.Program), i.Node, aspectNames[aspect])))
+}
+
 // compareWithBackup adds the differences from the newest backup, for the aspects that the record does not cover. Their values
-// take the place of kubeadm's, but not of those of the replicas. A setting that the backup has too is marked as usual.
+// take the place of kubeadm's and of an older record's, but not of those of the replicas. A setting that the backup has too is
+// older than the last edit.
 func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Difference {
 	backups := slices.DeleteFunc(slices.Clone(i.backups), i.wasRejected)
 	if len(backups) > 0 && backups[0].Edit != "" && f.wasRepaired(i, s, backups[0], backups[1:]) {
@@ -54,24 +68,32 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		return ds
 	}
 	b := backups[0]
+	isNewer := b.isNewerThanRecord(i, s)
 	for n, d := range ds {
-		if d.File == b.Of && !f.isRecorded(i, s, d.Aspect) && i.predatesEdit(d, backups) {
-			ds[n].usual = true
-			if b.Modified.Before(d.Changed) {
-				ds[n].Changed = b.Modified
-			}
+		isRecorded := f.isRecorded(i, s, d.Aspect)
+		if d.File != b.Of || (isRecorded && !isNewer) || !i.predatesEdit(d, backups) {
+			continue
+		}
+		ds[n].usual = d.usual || !isRecorded // no healthy run has had it, so it remains a suspect
+		if b.Modified.Before(d.Changed) {
+			ds[n].Changed = b.Modified
 		}
 	}
 	for _, d := range i.differsFromBackup(b) {
 		n := slices.IndexFunc(ds, func(x Difference) bool { return x.Aspect == d.Aspect && x.Name == d.Name })
 		switch {
-		case f.isRecorded(i, s, d.Aspect), f.isOnUneditedReplica(i, d):
+		case f.isRecorded(i, s, d.Aspect):
+			if isNewer && n >= 0 && !ds[n].Healthy.IsZero() && !isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others) {
+				d.Healthy = ds[n].Healthy
+				ds[n] = d
+			}
+		case f.isOnUneditedReplica(i, d):
 		case n < 0:
 			ds = append(ds, d)
 		case ds[n].Source != Replica, ds[n].Theirs:
 			ds[n] = d
 		case isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others):
-			ds[n].ChangedTogether, ds[n].Saved = true, d.Saved
+			ds[n].ChangedTogether = true
 		}
 	}
 	return ds
@@ -106,7 +128,7 @@ func (i *Instance) differsFromBackup(b backup) (out []Difference) {
 			}
 			out = append(out, Difference{
 				Aspect: a, Name: name, Value: value, Others: old, File: b.Of, Changed: i.modified[b.Of],
-				Source: Backup, Siblings: []string{b.name()}, ChangedTogether: true, Saved: b.Saved,
+				Source: Backup, Siblings: []string{b.name()}, ChangedTogether: true,
 			})
 		}
 	}

@@ -42,6 +42,7 @@ func TestChangesSinceABackup(t *testing.T) {
 		ofJournal  bool
 		hasReplica bool
 		record     flagEdit
+		recordAge  time.Duration
 		want       string
 	}{
 		{
@@ -70,7 +71,18 @@ func TestChangesSinceABackup(t *testing.T) {
 		},
 		{name: "the edit made it like the replicas", live: with(), backups: []flagEdit{with("v=9")}, hasReplica: true},
 		{
-			name: "the record comes first", live: with(noModes), backups: []flagEdit{with("authorization-mode=RBAC", "v=9")}, record: with("authorization-mode=Node,Webhook"),
+			name: "a newer record comes first", live: with(noModes), backups: []flagEdit{with("authorization-mode=RBAC", "v=9")},
+			record: with("authorization-mode=Node,Webhook"), recordAge: time.Minute,
+			want: "--authorization-mode=Node,Webhook in the last healthy run, together: true",
+		},
+		{
+			name: "an older record does not", live: with(noModes), backups: []flagEdit{with("authorization-mode=Node,RBAC,Webhook", "v=9")},
+			record: with(), recordAge: time.Hour,
+			want: "--authorization-mode=Node,RBAC,Webhook in the backup 0, together: true",
+		},
+		{
+			name: "except beside a journal entry", live: with(noModes), backups: []flagEdit{with("authorization-mode=RBAC")}, ofJournal: true,
+			record: with("authorization-mode=Node,Webhook"), recordAge: time.Hour,
 			want: "--authorization-mode=Node,Webhook in the last healthy run, together: true",
 		},
 		{
@@ -107,7 +119,7 @@ func TestChangesSinceABackup(t *testing.T) {
 		if tt.record != nil {
 			var then Fleet
 			addAPIServer(&then, 1, tt.record)
-			s.Healthy = &healthy.Record{At: now.Add(-time.Hour), Setup: healthy.Setup{Parts: then.Parts()}}
+			s.Healthy = &healthy.Record{At: now.Add(-tt.recordAge), Setup: healthy.Setup{Parts: then.Parts()}}
 		}
 		if got := describeAll(f.Changes(s)); got != tt.want {
 			t.Errorf("%s:\n got %s\nwant %s", tt.name, got, tt.want)

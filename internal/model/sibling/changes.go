@@ -36,11 +36,26 @@ type Change struct {
 	Unit string
 	// Loaded is set if Changed is the start of the process that loaded it, and not the time of the edit.
 	Loaded bool
+	// Beside has the present values of the other settings of its aspect, on the first of Nodes.
+	Beside setup.Values
+	Fit    Fit
+	// List is set if only some entries of a list are to be taken back.
+	List setup.ListRepair
 }
 
 // IsRoutine is [setup.IsRoutine].
 func (x Change) IsRoutine() bool {
-	return setup.IsRoutine(x.Program, setup.Change{Setting: x.Name, From: x.Others, To: x.Value})
+	return x.Fit != Conflicts && setup.IsRoutine(x.Program, x.Forward())
+}
+
+// Forward leads from the good value to the present one.
+func (x Change) Forward() setup.Change {
+	return setup.Change{Setting: x.Name, From: x.Others, To: x.Value}
+}
+
+// Back leads from the present value to the good one.
+func (x Change) Back() setup.Change {
+	return setup.Change{Setting: x.Name, From: x.Value, To: x.Others}
 }
 
 // mostAdded is how many added settings of one instance can all be of its last edit. Routine ones are not counted.
@@ -87,7 +102,8 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		if i.awaitsRestart(d) {
 			continue
 		}
-		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit}
+		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit, Beside: i.values(d.Aspect)}
+		x.Fit = fitOf(d, ds, x.Beside)
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {

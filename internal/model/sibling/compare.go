@@ -64,8 +64,6 @@ type Difference struct {
 	// ChangedTogether is set if a previous state of this very file, from the record or a backup, had another value.
 	// Reverting all such differences of a file restores that state. A replica or kubeadm may be the Source, if it agrees.
 	ChangedTogether bool
-	// Saved is when the backup was made, if one had another value.
-	Saved time.Time
 
 	usual bool // that run or a backup had this value
 	// Unproven is set if nothing says that the edit of its file was of this setting.
