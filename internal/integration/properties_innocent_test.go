@@ -25,6 +25,7 @@ func TestPropertiesOfInnocentChanges(t *testing.T) {
 	}
 	innocent := []property{
 		{"flag", rewriting(innocentFlags), sameFirstAndRepair},
+		{"recent-flags", rewriting(recentFlags), sameFirstAndRepair},
 		{"label", rewriting(innocentLabel), sameFirstAndRepair},
 		{"object", rewriting(innocentObject), sameFirstAndRepair},
 	}
@@ -54,15 +55,55 @@ func rewriting(draw func(r *rand.Rand, now time.Time) func(string) string) func(
 
 // innocentFlags gives each component one flag, in its manifest, its process and its mirror pod.
 func innocentFlags(r *rand.Rand, _ time.Time) func(string) string {
-	var pairs []string
-	for _, row := range [][]string{
+	return addingFlags(r, [][]string{
 		{"etcd", "--log-level=info", "--max-snapshots=10", "--metrics=extensive"},
 		{"kube-apiserver", "--v=2", "--event-ttl=2h", "--audit-log-maxage=30", "--tls-min-version=VersionTLS12", "--request-timeout=2m"},
 		{"kube-controller-manager", "--v=2", "--terminated-pod-gc-threshold=500", "--concurrent-job-syncs=10"},
 		{"kube-scheduler", "--v=2", "--profiling=false", "--pod-max-in-unschedulable-pods-duration=3m"},
-	} {
+	})
+}
+
+// recentFlags tunes each component in a way that no list of routine settings covers, and makes the manifests look edited.
+func recentFlags(r *rand.Rand, _ time.Time) func(string) string {
+	add := addingFlags(r, [][]string{
+		{"etcd", "--heartbeat-interval=200 --election-timeout=2000", "--enable-grpc-gateway=false"},
+		{
+			"kube-apiserver", "--service-node-port-range=20000-32767", "--cors-allowed-origins=//ui.example.com$",
+			"--enable-logs-handler=false", "--external-hostname=api.example.com", "--shutdown-delay-duration=5s",
+		},
+		{"kube-controller-manager", "--leader-elect-lease-duration=30s --leader-elect-renew-deadline=20s", "--cluster-name=prod"},
+		{"kube-scheduler", "--leader-elect-lease-duration=30s", "--permit-port-sharing=true"},
+	})
+	return func(text string) string {
+		if aged := withAgedManifest(text); aged != text {
+			return add(aged)
+		}
+		return text
+	}
+}
+
+var manifestTime = regexp.MustCompile(`"path":"/etc/kubernetes/manifests/kube-[a-z-]+\.yaml","role".*?"modified":"([^"]+)"`)
+
+// withAgedManifest moves the oldest manifest of a node a year back. The others were then edited after the node was set up.
+func withAgedManifest(text string) string {
+	matches := manifestTime.FindAllStringSubmatchIndex(text, -1)
+	if len(matches) == 0 {
+		return text
+	}
+	oldest := slices.MinFunc(matches, func(a, b []int) int { return strings.Compare(text[a[2]:a[3]], text[b[2]:b[3]]) })
+	modified, err := time.Parse(time.RFC3339Nano, text[oldest[2]:oldest[3]])
+	if err != nil {
+		return text
+	}
+	return text[:oldest[2]] + modified.AddDate(-1, 0, 0).Format(time.RFC3339Nano) + text[oldest[3]:]
+}
+
+// addingFlags draws one choice from each row, which begins with a program. A choice has flags that are separated by spaces.
+func addingFlags(r *rand.Rand, rows [][]string) func(string) string {
+	var pairs []string
+	for _, row := range rows {
 		program := row[0]
-		flag := row[1+r.IntN(len(row)-1)]
+		flag := strings.ReplaceAll(row[1+r.IntN(len(row)-1)], " ", `","`)
 		pairs = append(pairs, program+`","--`, program+`","`+flag+`","--`)
 	}
 	start := regexp.MustCompile(`\["[\w/-]+","--`)

@@ -46,7 +46,7 @@ func (p *Problem) advise(r Run, d diagnose.Problem, subject checks.Finding, c *c
 			p.Origins = append(slices.Clone(p.Origins), o)
 		}
 	}
-	options = x.WithAlarmDisarmed(options, d)
+	options = x.WithAlarmDisarmed(x.WithoutGuess(options, d), d)
 	p.assess(d)
 	if x.IsLeftToProvider(d) {
 		p.LeftTo = x.At.Kind.Keeper()

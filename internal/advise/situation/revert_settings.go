@@ -154,11 +154,13 @@ func linkOf(c change, p diagnose.Problem, now time.Time) link {
 	if isNamed && (precedes(namedWithin) || now.Sub(s.At) < namedWithin || !s.Healthy.IsZero()) {
 		return named
 	}
-	// A cause that is known by itself, such as a full disk, is only linked to a change that it is seen to follow.
+	// A cause that is known by itself, such as a full disk, is only linked to a change that it names.
 	isKnown := p.Confidence == diagnose.Confirmed && trait.ClassOf(p.Condition) == trait.Specific
 	isUndated := onset.IsZero() || !onset.Before(now)
-	isTimely := precedes(triggerWithin) || (isUndated && !isKnown && now.Sub(s.At) < triggerWithin)
-	if !isTimely || s.Edit == setup.Custom || s.IsRoutine(c.programs) {
+	isTimely := precedes(triggerWithin) || (isUndated && now.Sub(s.At) < triggerWithin)
+	// The diagnosis has weighed the settings whose effects are known, and has not blamed this one.
+	isCleared := s.IsRoutine(c.programs) || s.ActsOnlyOnItsFunctions(c.programs)
+	if isKnown || !isTimely || s.Edit == setup.Custom || isCleared {
 		return unlinked
 	}
 	failing := failingFunctions(p)

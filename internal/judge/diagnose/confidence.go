@@ -47,6 +47,10 @@ func (t *topology) assess(problems []Problem) {
 			p.Confidence, p.Candidates = o.blame.confidence()
 			if _, isProven := p.FaultInBlamedFlag(); isProven {
 				p.Confidence, p.Candidates = Confirmed, nil
+				continue
+			}
+			for _, equal := range o.blame.equal {
+				p.EqualSuspects = append(p.EqualSuspects, *equal.Finding)
 			}
 			continue
 		case says == c.Restates:

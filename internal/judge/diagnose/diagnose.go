@@ -38,6 +38,8 @@ type Problem struct {
 	Impact     impact.Impact // of the root and all that it explains
 	// Candidates could explain a root that is not Confirmed, the nearest first.
 	Candidates []Candidate
+	// EqualSuspects are other changes to the file of a blamed setting, against which there is as much evidence.
+	EqualSuspects []checks.Finding
 	// Recurring is an error that the process of such a root keeps logging, or nil.
 	Recurring *checks.Finding
 	// Shared is set if several of its failures began together and have something in common.

@@ -28,6 +28,7 @@ const (
 type blame struct {
 	certain bool
 	rivals  []*observation
+	equal   []*observation // changes of the same file that are as likely
 }
 
 // A settingCandidate is a changed setting, with the evidence that it causes one failure.
@@ -41,6 +42,9 @@ type settingCandidate struct {
 	served    bool // it serves a function that fails
 	located   bool // it belongs to the instance that fails
 	upstream  bool // it serves a function that has the root on its path, and that a failing one needs
+
+	deliberate bool // it is of a kind that is usually made on purpose
+	superseded bool // its file has had a later edit that can be the cause too
 }
 
 // edits are in the order of how often they break something.
@@ -53,6 +57,8 @@ func (a settingCandidate) compare(b settingCandidate) int {
 		prefer(a.reached, b.reached),
 		prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
 		prefer(a.served, b.served),
+		prefer(!a.deliberate, !b.deliberate),
+		prefer(!a.superseded, !b.superseded),
 		prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
 		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit),
 		b.suspect.At.Compare(a.suspect.At),
@@ -110,6 +116,7 @@ func (t *topology) settingCandidates(root *observation, suspects []*observation,
 			return slices.Contains(s.Serves, g.Failure()) && t.subject(root).OnPath(g) &&
 				slices.ContainsFunc(failing, func(f function.Function) bool { return f == g || f.Needs(g) })
 		})
+		x.deliberate = s.IsUsuallyDeliberate(o.programs)
 		x.fault = o.Status == checks.Critical || (o.Status.Bad() && (x.served || x.mentioned))
 		if root.Kind == c.ConfigChanged {
 			own, _ := setup.SuspectOf(*root.Finding)
@@ -144,6 +151,7 @@ func (t *topology) settingCandidates(root *observation, suspects []*observation,
 	if faultyFile != "" { // only a change that made the program use that file says more
 		out = slices.DeleteFunc(out, func(x settingCandidate) bool { return x.suspect.New != faultyFile })
 	}
+	markSuperseded(out)
 	slices.SortStableFunc(out, settingCandidate.compare)
 	return out, refused
 }
@@ -187,6 +195,8 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 	case x.reached:
 		return differsWithin
 	case x.isRoutine() && !x.proven() && !reachesLimit(x.suspect, t.all):
+		return 0
+	case t.isInnocent(x, root, here):
 		return 0
 	case !x.mentioned && !(ownProcess && x.located) && t.limitHasRoom(x.suspect):
 		return 0
@@ -325,7 +335,7 @@ func (x settingCandidate) markAsCause(root *observation, others []settingCandida
 	goodValueAssumed := x.Has(c.Inferred) && root.Kind != c.ConfigChanged
 	certain := len(rivals) == 0 && explainsFailure && !goodValueAssumed
 	if first || certain {
-		*x.blame = blame{certain, rivals}
+		*x.blame = blame{certain, rivals, x.equals(others)}
 	}
 }
 

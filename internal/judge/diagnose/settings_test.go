@@ -103,8 +103,13 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"but not for an application's", strings.Replace(noRoom, "kube-system/coredns", "shop/web", 1) + reserved + justNow, "", "- likely"},
 		{"what fails a load balancer's health check", noBackend + ofAPI + "setting=--anonymous-auth mentioned-as=--anonymous-auth" + justNow, "--anonymous-auth=false rejects it", "--anonymous-auth confirmed"},
 		{"but not any flag", noBackend + ofAPI + "setting=--other" + justNow, "", "- confirmed"},
-		{"etcd's for the API server's", noEtcd + change + "component=etcd setting=--snapshot-count" + justNow, "", "--snapshot-count likely"},
-		{"not another node's etcd", strings.ReplaceAll(noEtcd, "cp-1", "cp-2") + change + "component=etcd setting=--snapshot-count" + justNow, "", "- symptom"},
+		{"etcd's for the API server's", noEtcd + change + "component=etcd setting=--cert-file" + justNow, "", "--cert-file likely"},
+		{"but not one that has no part in the connection", noEtcd + change + "component=etcd setting=--snapshot-count" + justNow, "", "- symptom"},
+		{"not another node's etcd", strings.ReplaceAll(noEtcd, "cp-1", "cp-2") + change + "component=etcd setting=--cert-file" + justNow, "", "- symptom"},
+		{"not a known setting of another function", apiDown + ofAPI + "setting=--oidc-issuer-url serves=authenticate-fails" + justNow, "", "- likely"},
+		{"unless the error names it", apiDown + ofAPI + "setting=--oidc-issuer-url mentioned-as=login" + justNow, "login is no URL", "--oidc-issuer-url confirmed"},
+		{"not one that the program has accepted before it fails to connect", noEtcd + ofAPI + "setting=--feature-gates serves=reads-fail" + justNow, "", "- symptom"},
+		{"the later edit of a file", noLogs + types + " setting-edit=added" + justNow + ofAPI + "setting=--other serves=reach-kubelets-fails #from=9800", "", "--types likely 1"},
 		{"an old minor fault does not explain a crash", etcdDown + "; host-endpoint-wrong /p@cp-1 is=config-changed component=etcd setting=readinessProbe" + lastWeek, "", "- likely readinessProbe confirmed"},
 		{"a deleted rule that the error names", denied + role + "a mentioned-as=alice" + role + "b mentioned-as=bob", "user bob is forbidden", "b confirmed"},
 		{"and none that it does not", denied + role + "a mentioned-as=alice", "user bob is forbidden", "- confirmed"},
@@ -156,6 +161,28 @@ func TestTroubleFromBeforeAHarmfulChange(t *testing.T) {
 			if p.Preexisting != (want && p.Root.Check == "host-disk-full") {
 				t.Errorf("%s: %s is preexisting: %t", findings, p.Root.Check, p.Preexisting)
 			}
+		}
+	}
+}
+
+func TestEqualSuspects(t *testing.T) {
+	const (
+		failure = "seen:redundancy ok #from=10000; seen:reach-kubelets nodes/cp-1@cp-1 critical"
+		change  = "; ha-flag-drift /x@cp-1 info is=config-changed component=kube-apiserver "
+		first   = change + "setting=--first serves=reach-kubelets-fails #from=9900"
+	)
+	for name, tt := range map[string]struct {
+		other string
+		want  int
+	}{
+		"both serve the function":   {"setting=--second serves=reach-kubelets-fails #from=9900", 1},
+		"the other serves another":  {"setting=--second #from=9900", 0},
+		"the other is older":        {"setting=--second serves=reach-kubelets-fails #from=9700", 0},
+		"the other is known to fit": {"setting=--second serves=reach-kubelets-fails setting-edit=removed setting-needed #from=9900", 0},
+	} {
+		problems := Diagnose(parseAll(t, failure+first+change+tt.other)).Problems
+		if got := len(problems[0].EqualSuspects); got != tt.want {
+			t.Errorf("%s: got %d, want %d", name, got, tt.want)
 		}
 	}
 }
