@@ -278,6 +278,7 @@ func (s *Source) etcdData(d *host.Disks, dir string) {
 		}
 	}
 	member := filepath.Join(s.at(dir), "member") // its mtime is useless: etcd touches it on every start
-	e.Initialized, e.Bootstrapped = initialized(member, birthTime(member), snaps), s.bootstrapped()
+	e.Bootstrapped = s.bootstrapped()
+	e.Initialized = initialized(member, birthTime(member), snaps, !e.Bootstrapped.IsZero())
 	d.Etcd, d.Saved = &e, s.backupsBeside(dir)
 }

@@ -24,8 +24,8 @@ const (
 )
 
 // initialized returns when etcd created a member's data from nothing, or zero if it did not or that is not known.
-// That is the directory's creation time, unless the data is older, as in a copy.
-func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.Time {
+// A copy has a new directory too, so its creation time counts only if the WAL shows that earlier data is missing.
+func initialized(member string, created time.Time, snapDir []fs.DirEntry, isKubeadm bool) time.Time {
 	if _, err := os.Stat(filepath.Join(member, firstWAL)); err != nil {
 		return time.Time{}
 	}
@@ -42,10 +42,18 @@ func initialized(member string, created time.Time, snapDir []fs.DirEntry) time.T
 			return time.Time{}
 		}
 	}
-	if first := clusterCreated(filepath.Join(member, firstWAL)); !first.IsZero() && first.Before(created) {
-		return first
+	first, err := readFirstWrites(filepath.Join(member, firstWAL))
+	isDated := !first.created.IsZero()
+	lacksKubeadmObjects := isKubeadm && !first.hasKubeadmObjects
+	switch {
+	case err != nil:
+		return time.Time{}
+	case isDated && first.created.Before(created):
+		return first.created
+	case isDated, !first.hasNamespace, lacksKubeadmObjects:
+		return created
 	}
-	return created
+	return time.Time{}
 }
 
 // emptied describes the directory in which etcd would start, if that certainly holds no member. An assumed directory

@@ -9,18 +9,32 @@ import (
 	kuberuntime "k8s.io/apimachinery/pkg/runtime"
 )
 
-// walStart is how much of a WAL is searched. An API server creates kube-system among its first writes.
-const walStart = 2 << 20
+// walStart is how much of a WAL is searched. An API server creates kube-system among its first writes, and kubeadm's
+// objects follow within minutes.
+const walStart = 8 << 20
 
-// clusterCreated returns the creation time of the kube-system Namespace in a member's first WAL file. It is zero if the
-// Namespace is absent or encrypted. Unlike the database, the WAL can be read while etcd runs.
-func clusterCreated(wal string) time.Time {
+// firstWrites is what the start of a member's first WAL file shows. Unlike the database, the WAL can be read while etcd runs.
+type firstWrites struct {
+	hasNamespace bool      // kube-system
+	created      time.Time // of that Namespace; zero if it is encrypted or stored as JSON
+	// hasKubeadmObjects is read from keys, which are never encrypted. Nothing creates those objects again after a loss.
+	hasKubeadmObjects bool
+}
+
+func readFirstWrites(wal string) (firstWrites, error) {
 	// In etcd's PutRequest, the tag of the value follows the key. The key's prefix may be anything.
-	const keyAndTag = "/namespaces/kube-system\x12"
-	content, _ := readSome(wal, walStart) // an unreadable file shows no Namespace
-	defer clear(content)                  // it may hold Secrets
-	_, rest, _ := bytes.Cut(content, []byte(keyAndTag))
+	const tag = "\x12"
+	content, err := readSome(wal, walStart)
+	defer clear(content) // it may hold Secrets
+	_, rest, hasNamespace := bytes.Cut(content, []byte("/namespaces/kube-system"+tag))
 	value, _ := protowire.ConsumeBytes(rest)
+	hasConfig := bytes.Contains(content, []byte("/configmaps/kube-system/kubeadm-config"+tag))
+	hasBinding := bytes.Contains(content, []byte("/clusterrolebindings/kubeadm:"))
+	return firstWrites{hasNamespace, creationOfNamespace(value), hasConfig || hasBinding}, err
+}
+
+// creationOfNamespace returns zero for a stored value that cannot be decoded.
+func creationOfNamespace(value []byte) time.Time {
 	encoded, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
 	var envelope kuberuntime.Unknown
 	var namespace corev1.Namespace

@@ -20,10 +20,14 @@ func creation(t *testing.T, at time.Time) string {
 	if err := protobuf.NewSerializer(nil, nil).Encode(namespace, &value); err != nil {
 		t.Fatal(err)
 	}
-	key := []byte("/registry/namespaces/kube-system")
+	return creationOf(t, []byte("/registry/namespaces/kube-system"), value.Bytes())
+}
+
+func creationOf(t *testing.T, key, value []byte) string {
+	t.Helper()
 	txn, err := proto.Marshal(&pb.TxnRequest{
 		Compare: []*pb.Compare{{Key: key, Target: pb.Compare_MOD, TargetUnion: &pb.Compare_ModRevision{}}},
-		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: key, Value: value.Bytes()}}}},
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: key, Value: value}}}},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -44,8 +48,29 @@ func TestTheDataDatesACopiedDirectory(t *testing.T) {
 		"the WAL ends within the Namespace": {creation(t, setUp)[:100], directory},
 	} {
 		member := sourceWith(t, map[string]string{firstWAL: test.wal}).config.Root
-		if got := initialized(member, directory, nil); !got.Equal(test.want) {
+		if got := initialized(member, directory, nil, true); !got.Equal(test.want) {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyMissingDataShowsALoss(t *testing.T) {
+	directory := time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
+	encrypted := []byte("k8s:enc:aescbc:v1:key1:ciphertext")
+	namespace := creationOf(t, []byte("/registry/namespaces/kube-system"), encrypted)
+	config := creationOf(t, []byte("/registry/configmaps/kube-system/kubeadm-config"), encrypted)
+	for name, test := range map[string]struct {
+		files             map[string]string
+		isKubeadm, isLost bool
+	}{
+		"an encrypted copy":                           {map[string]string{firstWAL: namespace + config}, true, false},
+		"encrypted data without kubeadm's objects":    {map[string]string{firstWAL: namespace}, true, true},
+		"encrypted data of a cluster without kubeadm": {map[string]string{firstWAL: namespace}, false, false},
+		"a WAL that cannot be read":                   {map[string]string{firstWAL + "/file": ""}, true, false},
+	} {
+		member := sourceWith(t, test.files).config.Root
+		if got := initialized(member, directory, nil, test.isKubeadm); got.IsZero() == test.isLost {
+			t.Errorf("%s: got %s, want a loss: %t", name, got, test.isLost)
 		}
 	}
 }

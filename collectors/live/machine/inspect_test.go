@@ -96,7 +96,7 @@ func TestInitializedIgnoresRestoredAndCopiedData(t *testing.T) {
 	} {
 		member := sourceWith(t, map[string]string{tt.wal: "", "snap/" + tt.snap: ""}).config.Root
 		snaps, _ := os.ReadDir(filepath.Join(member, "snap"))
-		if got := !initialized(member, time.Now().Add(-tt.age), snaps).IsZero(); got != tt.want {
+		if got := !initialized(member, time.Now().Add(-tt.age), snaps, true).IsZero(); got != tt.want {
 			t.Errorf("%s: got %t, want %t", tt.name, got, tt.want)
 		}
 	}
