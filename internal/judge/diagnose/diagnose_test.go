@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/revise"
 )
 
 func finding(id checks.ID, s checks.Status, target string, marks ...string) checks.Finding {
@@ -343,6 +344,21 @@ func TestALostLeaseEndsItsProcess(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			if d := Diagnose([]checks.Finding{tt.cause, tt.effect}); len(d.Problems) != tt.want {
 				t.Errorf("want %d problems, got:\n%s", tt.want, show(d))
+			}
+		})
+	}
+}
+
+func TestARevisedCauseNoLongerExplains(t *testing.T) {
+	for name, lower := range map[string]func(*checks.Finding, string){"demoted": revise.Demote, "suppressed": revise.Suppress} {
+		t.Run(name, func(t *testing.T) {
+			findings := []checks.Finding{
+				finding("etcd-wal-fsync-slow", checks.Critical, "etcd/cp-1", "leader", "write-path"),
+				finding("apiserver-etcd-latency", checks.Critical, "apiserver/cp-1"),
+			}
+			lower(&findings[0], "a reason")
+			if got, want := show(Diagnose(findings)), "critical apiserver-etcd-latency apiserver/cp-1\n"; got != want {
+				t.Errorf("got %q, want %q", got, want)
 			}
 		})
 	}

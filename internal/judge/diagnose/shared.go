@@ -90,7 +90,8 @@ func (o *observation) common(other *observation) string {
 // another, where it lasts. The roots are sorted, the best first. It returns those that remain.
 func (s *solver) join(roots []*observation) (kept []*observation) {
 	for _, o := range roots {
-		causes := s.errorsOfOwner(o)
+		// An error that has been demoted is the root of no problem.
+		causes := slices.DeleteFunc(s.errorsOfOwner(o), func(e edge) bool { return !slices.Contains(roots, s.tree.root(e.cause)) })
 		for _, other := range s.all {
 			root := s.tree.root(other)
 			isEarlierEpisode := o.Ended() && !root.Ended() && root.Kind == o.Kind && o.concurs(other)

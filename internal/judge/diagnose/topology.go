@@ -73,8 +73,11 @@ func newTopology(findings []checks.Finding) *topology {
 	for i := range findings {
 		f, o := &findings[i], &observations[i]
 		*o = observation{Finding: f, Observation: f.Observation, scope: locate(f), index: i}
-		if o.Ended() {
+		switch {
+		case o.Ended():
 			o.State = c.Present // at its time
+		case o.State == c.Present && !f.Status.Bad(): // a revision has lowered its status, so it is no cause
+			o.State = c.Unobserved
 		}
 		t.all[i] = o
 		t.byKind[o.Kind] = append(t.byKind[o.Kind], o)
