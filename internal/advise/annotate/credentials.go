@@ -7,6 +7,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -48,7 +49,7 @@ func offerCredentials(r result) result {
 		}
 		if len(repairs) > 0 {
 			isAboutFile := slices.ContainsFunc(plans, func(plan pki.Plan) bool {
-				return isAbout(p.Root, plan.Node, brokenFiles(plan)) || refusesIdentity(p.Root, plan)
+				return isAbout(p.Root, plan.Node, slices.Concat(brokenFiles(plan), rotatingFiles(plan.Rotating...))) || refusesIdentity(p.Root, plan)
 			})
 			offerFirst(r, &r.Findings[root], repairs, isAboutFile)
 		}
@@ -95,6 +96,10 @@ func repairFor(p diagnose.Problem, plan pki.Plan, nodes []*pki.Node) (checks.Rem
 				"do not renew certificates before that, because the cluster would not trust them",
 			On: n.Name, Where: effect.Node, Risk: checks.Disruptive,
 		}, true
+	}
+	isAboutRotation := func(a *pki.Authority) bool { return mentions(rotatingFiles(a)...) || (isHere && isRejection(p.Root)) }
+	if i := slices.IndexFunc(plan.Rotating, isAboutRotation); i >= 0 && !mentions(brokenFiles(plan)...) {
+		return repair.ChooseCA(n.Name, plan.Rotating[i]), true
 	}
 	// A rejected certificate shows at either end of the connection. Other failures must be of the file's own reader.
 	explains := func(i pki.Issue) bool {
@@ -156,6 +161,14 @@ func brokenFiles(plan pki.Plan) (files []string) {
 	return files
 }
 
+// rotatingFiles lists the files that depend on how the operator ends the rotation of CAs.
+func rotatingFiles(cas ...*pki.Authority) (files []string) {
+	for _, a := range cas {
+		files = slices.Concat(files, []string{a.Path}, a.Rotation.Done, a.Rotation.Pending)
+	}
+	return files
+}
+
 // isAbout reports whether a finding names one of a node's files.
 func isAbout(f checks.Finding, n *pki.Node, files []string) bool {
 	_, node := diagnose.Locate(f)
@@ -187,6 +200,10 @@ func clusterOf(r result, n *pki.Node, nodes []*pki.Node) pki.Cluster {
 	for _, view := range r.Viewpoints() {
 		if config, _ := kubeadm.Stored.One(view); config.Known {
 			cluster.Config = config.Cluster
+		}
+		if own, _ := host.Nodes.One(view); own.Name == n.Name {
+			peers, gap := host.Peers.One(view)
+			cluster.HasNoPeers = gap == nil && len(peers) == 0
 		}
 		served, _ := inventory.Served.Answers(view)
 		for _, answer := range served {

@@ -25,13 +25,18 @@ func Credentials(p pki.Plan, replicas []string) (checks.Remedy, bool) {
 	if len(p.PutBack) > 0 {
 		r.Unless = "the CA is being rotated on purpose"
 	}
+	if p.FinishesRotation() {
+		r.Title = "finish the rotation of etcd's CA: " + r.Title
+		r.Unless = "the new CA was created by mistake"
+	}
+	replacesCA := len(p.PutBack) > 0 || p.FinishesRotation()
 	var restarted []string
 	for _, i := range p.Issues {
 		if needsRestart := !i.Reloads && len(p.Node.Of(i.Reader)) > 0; needsRestart && !slices.Contains(restarted, string(i.Reader)) {
 			restarted = append(restarted, string(i.Reader))
 		}
 	}
-	if r.Cost.Restarts = checks.List(restarted, 4); len(p.PutBack) > 0 {
+	if r.Cost.Restarts = checks.List(restarted, 4); replacesCA {
 		r.Cost.Restarts = "the components that read the CA"
 	}
 	if !p.Node.IsComplete {
@@ -39,9 +44,27 @@ func Credentials(p pki.Plan, replicas []string) (checks.Remedy, bool) {
 		return r, slices.ContainsFunc(p.Issues, func(i pki.Issue) bool { return i.Kind != pki.Expired })
 	}
 	action := p.Edit()
-	action.Revert.Replicas, action.SingleMember = replicas, len(p.PutBack) > 0 // a member with a wrong CA serves nobody
+	action.Revert.Replicas, action.SingleMember = replicas, replacesCA // a member with a wrong CA serves nobody
 	r.Action = action
 	return r, !p.IsEmpty()
+}
+
+// ChooseCA names the two ways out of a rotation. It has no command, because the files do not tell whether the new CA is meant.
+func ChooseCA(node string, a *pki.Authority) checks.Remedy {
+	names := func(files []string) string {
+		var all []string
+		for _, file := range files {
+			all = append(all, path.Base(file))
+		}
+		return checks.List(all, 4)
+	}
+	return checks.Remedy{
+		Title: fmt.Sprintf("finish or abandon the rotation of %s, whose new CA has signed %s; "+
+			"to finish it, make every node and client trust that CA, then reissue %s; "+
+			"to abandon it, restore the earlier CA and its key, then reissue what the new CA has signed",
+			a.Path, names(a.Rotation.Done), names(a.Rotation.Pending)),
+		On: node, Where: effect.Node, Risk: checks.Disruptive,
+	}
 }
 
 func credentialsTitle(p pki.Plan) string {

@@ -32,6 +32,7 @@ func (e *Edit) planCredentials(ctx context.Context, f *edit.File) error {
 	e.Entry.Kind = journal.Revert
 	all := pki.Credentials(e.node.found)
 	publicKeys, _ := pki.SigningFiles(e.node.found)
+	var rotatedCAs []string
 	for _, change := range f.Changes {
 		var r pki.Request
 		if err := json.Unmarshal([]byte(change.Value), &r); err != nil {
@@ -43,6 +44,9 @@ func (e *Edit) planCredentials(ctx context.Context, f *edit.File) error {
 		switch {
 		case change.Op == edit.Reissue && leaf >= 0:
 			err = e.planReissue(all[leaf], r)
+			if r.FinishesRotation {
+				rotatedCAs = append(rotatedCAs, all[leaf].CAPath)
+			}
 		case change.Op == edit.PutBackCA && ca >= 0 && all[ca].CAPath == change.Name:
 			err = e.planCA(change.Name, r, all)
 		case change.Op == edit.PutBackCAKey && ca >= 0 && all[ca].CAPath != change.Name:
@@ -58,7 +62,7 @@ func (e *Edit) planCredentials(ctx context.Context, f *edit.File) error {
 		e.Main = e.Entry.Items[len(e.Entry.Items)-1].Name
 		e.Running = e.Main
 	}
-	e.planRestarts(e.observe(ctx, txn.Forward), all)
+	e.planRestarts(e.observe(ctx, txn.Forward), all, rotatedCAs)
 	return nil
 }
 
@@ -78,17 +82,20 @@ func (e *Edit) plannedCAs(file string) ([]*x509.Certificate, error) {
 	return nil, fmt.Errorf("%s has no CA certificate", file)
 }
 
-// planCA puts back a CA that is still in use. It refuses a new CA, and one that a rotation has retired.
+// planCA puts back a CA that is still in use. It refuses a new CA, and one that a rotation has retired or is retiring.
 func (e *Edit) planCA(file string, r pki.Request, all []pki.Credential) error {
 	cas := pki.CAsIn(r.Certs)
+	inspect := func(file string) host.File {
+		content, _ := e.node.read(file) // an unreadable file proves nothing
+		return pki.Inspect(file, content)
+	}
 	var chains [][]*x509.Certificate
 	for _, c := range all {
 		isUser := slices.Contains(r.Users, c.Name) || (r.Users == nil && c.Reader != "") // older versions name none
 		if c.CAPath != file || !isUser {
 			continue
 		}
-		content, _ := e.node.read(c.Path) // an unreadable file proves nothing
-		f := pki.Inspect(c.Path, content)
+		f := inspect(c.Path)
 		chain, _ := certificates.Read([]byte(f.Certs + f.Client))
 		chains = append(chains, chain)
 	}
@@ -97,6 +104,9 @@ func (e *Edit) planCA(file string, r pki.Request, all []pki.Credential) error {
 	}
 	if r.UsedBy == "" && !pki.HasSignedMost(chains, cas) {
 		return errors.New("the CA to put back is retired: at least half of this node's certificates are from another CA")
+	}
+	if pki.IsRotating(pki.CAsIn(inspect(file).Certs), inspect(pki.KeyOf(file)).Keys, chains) {
+		return errors.New("the present CA is being rotated in: it is newer, and has signed a certificate in use")
 	}
 	return e.addCredential(file, certificates.Write(cas))
 }
@@ -147,6 +157,9 @@ func (e *Edit) planReissue(c pki.Credential, r pki.Request) error {
 	if pki.Fingerprint(cas) != r.CA {
 		return fmt.Errorf("%s: %w", c.CAPath, txn.ErrChanged)
 	}
+	if algorithm := e.algorithmOfRemainingKey(c); algorithm != "" {
+		r.Algorithm = algorithm
+	}
 	var cert, key []byte
 	if c.Name != pki.KubeletConf { // it refers to the certificate that the kubelet rotates
 		caKey, err := e.planned(pki.KeyOf(c.CAPath))
@@ -173,6 +186,17 @@ func (e *Edit) planReissue(c pki.Credential, r pki.Request) error {
 	}
 	e.Kubeconfigs = append(e.Kubeconfigs, c.Path)
 	return e.addCredential(c.Path, after)
+}
+
+// algorithmOfRemainingKey returns the kind of a key whose certificate is lost, or "". The diagnosis sees only a key's digest.
+func (e *Edit) algorithmOfRemainingKey(c pki.Credential) pki.Algorithm {
+	cert, _ := e.node.read(c.Path) // an unreadable file leaves the choice to the request
+	key, _ := e.node.read(c.KeyPath)
+	private := pki.PrivateKey(key)
+	if private == nil || pki.Inspect(c.Path, cert).Certs != "" {
+		return ""
+	}
+	return pki.AlgorithmOf(private.Public())
 }
 
 // addCredential adds a file to the edit. For a link that leads nowhere, it adds the link's target.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto"
 	"crypto/ecdsa"
+	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
@@ -23,9 +24,6 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// validity is kubeadm's default.
-const validity = 365 * 24 * time.Hour
-
 // issue returns a new leaf certificate and its key, as PEM. The certificate is valid from the CA's own start, so that it
 // still works if this node's clock turns out to be ahead.
 func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []byte, now time.Time) (cert, key []byte, err error) {
@@ -42,6 +40,7 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 	case r.CommonName == "":
 		return nil, nil, errors.New("the certificate would have no subject")
 	}
+	validity := time.Duration(cmp.Or(r.Days, pki.DefaultDays)) * 24 * time.Hour
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
 		NotBefore: ca.NotBefore, NotAfter: now.Add(min(validity, ca.NotAfter.Sub(now))),
@@ -56,7 +55,7 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 			return nil, nil, fmt.Errorf("%q is neither an IP address nor a DNS name", name)
 		}
 	}
-	private, err := keyLike(caKey)
+	private, err := newKey(cmp.Or(r.Algorithm, pki.AlgorithmOf(caKey.Public()))) // kubeadm has one encryptionAlgorithm for all keys
 	if err != nil {
 		return nil, nil, err
 	}
@@ -68,16 +67,14 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), key, err
 }
 
-// keyLike generates a key of the CA's kind and size, since kubeadm has one encryptionAlgorithm for all keys.
-func keyLike(ca crypto.Signer) (crypto.Signer, error) {
-	bits := 2048
-	switch public := ca.Public().(type) {
-	case *ecdsa.PublicKey:
-		return ecdsa.GenerateKey(public.Curve, rand.Reader)
-	case *rsa.PublicKey:
-		bits = max(bits, public.N.BitLen())
+// newKey generates a key of a kind. For a kind that is weaker than kubeadm's, or unknown, it generates kubeadm's default.
+func newKey(algorithm pki.Algorithm) (crypto.Signer, error) {
+	curves := map[pki.Algorithm]elliptic.Curve{"ECDSA-P256": elliptic.P256(), "ECDSA-P384": elliptic.P384(), "ECDSA-P521": elliptic.P521()}
+	if curve, found := curves[algorithm]; found {
+		return ecdsa.GenerateKey(curve, rand.Reader)
 	}
-	return rsa.GenerateKey(rand.Reader, bits)
+	sizes := map[pki.Algorithm]int{"RSA-3072": 3072, "RSA-4096": 4096, "RSA-8192": 8192}
+	return rsa.GenerateKey(rand.Reader, cmp.Or(sizes[algorithm], 2048))
 }
 
 // newKubeconfig gives the current context of a kubeconfig its server, CA and certificate. It keeps everything else of a file that

@@ -1,6 +1,9 @@
 package fileedit
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"encoding/json"
 	"io"
 	"maps"
@@ -10,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/client-go/util/keyutil"
+
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -182,6 +188,46 @@ func TestTheSigningKeyIsAddedToThoseThatAreTrusted(t *testing.T) {
 	}
 }
 
+func TestCredentialsKeepAlgorithmAndValidity(t *testing.T) {
+	const stem = pkitest.Dir + "apiserver-kubelet-client"
+	r := newPKIRig(t, false)
+	private, err := ecdsa.GenerateKey(elliptic.P384(), rand.Reader)
+	r.must(err)
+	key, err := keyutil.MarshalPrivateKeyToPEM(private)
+	r.must(err)
+	r.must(r.Write(stem+".key", string(key)))
+	r.must(os.Remove(r.Root + stem + ".crt"))
+	renewed := time.Now().Add(-time.Hour)
+	serving := r.CA.Issue(pkitest.Leaf{Name: "kube-apiserver", SANs: []string{"127.0.0.1", "10.96.0.1"}, From: renewed, Through: renewed.AddDate(0, 0, 90)})
+	r.must(r.Write(pkitest.Dir+"apiserver.crt", serving.Cert))
+	r.must(r.Write(pkitest.Dir+"apiserver.key", serving.Key))
+
+	r.must(r.apply(r.diagnose().Edit()))
+	chain, err := certificates.Read([]byte(r.content(stem + ".crt")))
+	r.must(err)
+	algorithm, left := pki.AlgorithmOf(chain[0].PublicKey), time.Until(chain[0].NotAfter).Round(time.Hour)
+	if algorithm != "ECDSA-P384" || left != 90*24*time.Hour {
+		t.Errorf("got %s for %s, want ECDSA-P384 for 90 days", algorithm, left)
+	}
+}
+
+func TestCredentialsRestartEtcdToFinishARotation(t *testing.T) {
+	r := newPKIRig(t, false)
+	rotated := pkitest.NewCluster(time.Now().Add(-time.Minute))
+	files := rotated.Pairs("cp-1", "127.0.0.1")
+	for _, file := range []string{"etcd/ca.crt", "etcd/ca.key", "etcd/peer.crt", "etcd/peer.key"} {
+		r.must(r.Write(pkitest.Dir+file, files[pkitest.Dir+file]))
+	}
+	etcd := r.Container("etcd")
+	r.must(r.apply(r.read().Plan(pki.Cluster{HasNoPeers: true}).Edit()))
+	if plan := r.diagnose(); !plan.IsEmpty() || len(plan.Refused) > 0 {
+		t.Errorf("faults are left: %v %v", plan.Issues, plan.Refused)
+	}
+	if r.Container("etcd") == etcd || r.content(pkitest.Dir+"etcd/ca.crt") != rotated.Etcd.Cert {
+		t.Error("etcd must restart with the new CA")
+	}
+}
+
 func TestCredentialsUndo(t *testing.T) {
 	const file = pkitest.Dir + "front-proxy-client.crt"
 	r := newPKIRig(t, false)
@@ -210,6 +256,13 @@ func TestCredentialsGuards(t *testing.T) {
 			r.Write(dir+"etcd/peer.crt", other.Issue(pkitest.Leaf{Name: "cp-1"}).Cert)
 			retired, _ := json.Marshal(pki.Request{Certs: r.Etcd.Cert})
 			f.Changes[0] = edit.Change{Op: edit.PutBackCA, Name: dir + "etcd/ca.crt", Value: string(retired)}
+		},
+		"is being rotated in": func(r pkiRig, f *edit.File) {
+			r.Write(dir+"etcd/ca.crt", other.Cert)
+			r.Write(dir+"etcd/ca.key", other.Key)
+			r.Write(dir+"etcd/peer.crt", other.Issue(pkitest.Leaf{Name: "cp-1"}).Cert)
+			earlier, _ := json.Marshal(pki.Request{Certs: r.Etcd.Cert})
+			f.Changes[0] = edit.Change{Op: edit.PutBackCA, Name: dir + "etcd/ca.crt", Value: string(earlier)}
 		},
 		"signed none of this node's certif": func(_ pkiRig, f *edit.File) {
 			f.Changes[0] = edit.Change{Op: edit.PutBackCA, Name: dir + "ca.crt", Value: string(newCA)}

@@ -19,7 +19,8 @@ import (
 )
 
 // planRestarts decides which parts must restart to load the new credentials, and which must work afterwards.
-func (e *Edit) planRestarts(v view, all []pki.Credential) {
+// rotatedCAs are files that the edit does not write, and that their readers may not have loaded yet.
+func (e *Edit) planRestarts(v view, all []pki.Credential, rotatedCAs []string) {
 	reads, mustRestart := map[host.Role]bool{}, map[host.Role]bool{}
 	publicKeys, _ := pki.SigningFiles(e.node.found)
 	for _, c := range all {
@@ -27,9 +28,17 @@ func (e *Edit) planRestarts(v view, all []pki.Credential) {
 			reads[c.Reader], mustRestart[c.Reader] = true, mustRestart[c.Reader] || !c.Reloads
 		}
 		for _, file := range []string{c.CAPath, pki.KeyOf(c.CAPath), publicKeys} {
+			if !e.writes(file) {
+				continue
+			}
 			for _, role := range e.rolesReading(v, file) {
 				reads[role], mustRestart[role] = true, mustRestart[role] || e.hasLoaded(role, file)
 			}
+		}
+	}
+	for _, file := range rotatedCAs {
+		for _, role := range e.rolesReading(v, file) {
+			reads[role], mustRestart[role] = true, true
 		}
 	}
 	affectsAPI := reads[host.APIServer] || reads[host.Etcd]
@@ -66,11 +75,8 @@ func (e *Edit) writes(file string) bool {
 	return false
 }
 
-// rolesReading returns the components that read a CA's file or sa.pub, if the edit writes it.
+// rolesReading returns the components that read a CA's file or sa.pub.
 func (e *Edit) rolesReading(v view, file string) (roles []host.Role) {
-	if !e.writes(file) {
-		return nil
-	}
 	for _, role := range host.Components {
 		pod := v[string(role)].pod
 		if pod != nil && slices.ContainsFunc(cmdline.Parse(pod.Args()), func(f cmdline.Flag) bool { return pod.OnNode(f.Value) == file }) {

@@ -21,6 +21,8 @@ type Authority struct {
 	CertFrom, KeyFrom string
 	// UsedBy names a replica that still uses the CA that is put back, if there is one.
 	UsedBy string
+	// Rotation is set if the file has a new CA that too few certificates, or none of the replicas, have followed.
+	Rotation *Rotation
 	// Obstacle says why it must not issue certificates.
 	Obstacle string
 
@@ -71,7 +73,11 @@ func (n *Node) authority(file string, cluster Cluster) *Authority {
 		a.Obstacle = file + " could not be read"
 		return a
 	}
-	if n.isChanged(a, cluster) {
+	isChanged := n.isChanged(a, cluster)
+	if isChanged {
+		a.Rotation = n.rotation(a, cluster)
+	}
+	if isChanged && a.Rotation == nil {
 		earlier := n.earlier(a, cluster)
 		if earlier.certs != nil || !n.isUntouched(a, cluster) {
 			a.IsChanged = true
@@ -79,6 +85,8 @@ func (n *Node) authority(file string, cluster Cluster) *Authority {
 		}
 	}
 	switch agrees, differs := compareWithReplicas(a, a.Certs, cluster); {
+	case a.awaitsChoice():
+		a.Obstacle = file + " is being rotated, and other nodes or pods may still rely on the earlier CA"
 	case a.Certs == nil:
 		a.Obstacle = file + " is not the CA that issued this node's certificates, and no copy of that CA was found"
 	case !a.IsChanged && !agrees && differs != "" && !n.isRecorded(a, a.Certs, cluster):
@@ -88,6 +96,9 @@ func (n *Node) authority(file string, cluster Cluster) *Authority {
 	}
 	return a
 }
+
+// awaitsChoice reports whether only the operator can finish or abandon a rotation.
+func (a *Authority) awaitsChoice() bool { return a.Rotation != nil && !a.Rotation.CanFinish }
 
 // signed splits the components' certificates into those that the CAs have signed, and the others.
 func (n *Node) signed(a *Authority, cas []*x509.Certificate) (signed, others []Credential) {
@@ -136,7 +147,7 @@ func (n *Node) isNewFrontProxyCA(a *Authority, c Credential) bool {
 // hasOtherKey reports whether the CA's key file has a key that belongs to none of its certificates.
 func (n *Node) hasOtherKey(a *Authority) bool {
 	key := n.files[KeyOf(a.Path)].Keys
-	return key != "" && key != host.NoKeys && Signer(a.Certs, key) == nil
+	return isKey(key) && Signer(a.Certs, key) == nil
 }
 
 // isUntouched reports whether the CA is that of the last healthy run, and was not written after the certificates that it rejects.

@@ -2,7 +2,7 @@
 // their repair. It sees certificates and the digests of public keys, and never keeps a private key.
 //
 // A leaf certificate is repaired by issuing it again. A CA is never created: if its file was replaced or lost, the repair
-// puts the earlier certificate back, unless a rotation has retired it.
+// puts the earlier certificate back, unless a rotation has retired it or has begun to.
 // The ServiceAccount key is never replaced: the repair adds public keys to sa.pub.
 //
 // A file counts only if the component's flag names kubeadm's path for it, and the other end trusts kubeadm's CA file.

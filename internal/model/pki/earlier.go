@@ -42,6 +42,7 @@ func (n *Node) reliesOn(a *Authority, cas []*x509.Certificate) bool {
 }
 
 // earlier finds the CA that the file had, in kubeconfigs, copies and replicas. It returns the zero value if it finds only retired CAs.
+// So it does if the node has the key of a third CA, which may be the only trace of a rotation.
 func (n *Node) earlier(a *Authority, cluster Cluster) (best caCopy) {
 	var files []host.File
 	for _, c := range Credentials(n.Node) {
@@ -57,6 +58,9 @@ func (n *Node) earlier(a *Authority, cluster Cluster) (best caCopy) {
 		if isInUse && found.isBetterThan(best) {
 			best = found
 		}
+	}
+	if n.hasOtherKey(a) && Signer(best.certs, n.files[KeyOf(a.Path)].Keys) == nil {
+		return caCopy{}
 	}
 	return best
 }
@@ -80,7 +84,9 @@ func (n *Node) copyIn(a *Authority, f host.File, cluster Cluster) caCopy {
 		// The record may be from the middle of a rotation. A CA of another name may be there for other clients.
 		next := n.successor(a, ca, bundle)
 		isReplaced := next != nil && next.Subject.CommonName == ca.Subject.CommonName
-		if hasIssued || isOnReplica || (isRecorded && !isReplaced) {
+		// A bundle is handed out before its new CA signs anything. The key of a CA that the file still has proves nothing.
+		hasKey := KeyID(ca.PublicKey) == n.files[KeyOf(a.Path)].Keys && n.hasOtherKey(a)
+		if hasIssued || isOnReplica || hasKey || (isRecorded && !isReplaced) {
 			found.certs = append(found.certs, ca)
 		}
 		if hasIssued && ca.NotAfter.After(found.expires) {
@@ -95,10 +101,12 @@ func (n *Node) copyIn(a *Authority, f host.File, cluster Cluster) caCopy {
 	return found
 }
 
-// successor returns a newer CA of a bundle that has another key and has signed a component's certificate, or nil.
+// successor returns a newer CA of a bundle that has another key, or nil. It must have signed a component's certificate, or be the
+// first, with which kubeadm signs.
 func (n *Node) successor(a *Authority, ca *x509.Certificate, bundle []*x509.Certificate) *x509.Certificate {
-	for _, other := range bundle {
-		if other.NotBefore.After(ca.NotBefore) && KeyID(other.PublicKey) != KeyID(ca.PublicKey) && n.hasIssued(a, other) {
+	for i, other := range bundle {
+		isNewer := other.NotBefore.After(ca.NotBefore) && KeyID(other.PublicKey) != KeyID(ca.PublicKey)
+		if isNewer && (i == 0 || n.hasIssued(a, other)) {
 			return other
 		}
 	}

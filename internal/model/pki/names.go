@@ -164,19 +164,20 @@ func (n *Node) namesToIssue(f Fault, ca *Authority, cluster Cluster) (names []st
 // lostNames returns the names that the API server's certificate had before a fault. The last healthy run is the last resort,
 // because names may have been added or removed since.
 func (n *Node) lostNames(f Fault, cluster Cluster) []string {
-	isOwn := func(chain []*x509.Certificate) bool {
-		return n.IsOfAPIServer(chain) && chain[0].VerifyHostname(n.Advertised()) == nil
-	}
 	if f.Kind == LacksName {
 		return n.recordedNames(cluster)
 	}
 	// A running API server keeps its last usable certificate.
 	for _, chain := range append(slices.Clone(cluster.Served), n.chain(f.Credential)) {
-		if isOwn(chain) {
+		if n.isOwnServingChain(chain) {
 			return SANs(chain[0])
 		}
 	}
 	return n.recordedNames(cluster)
+}
+
+func (n *Node) isOwnServingChain(chain []*x509.Certificate) bool {
+	return n.IsOfAPIServer(chain) && chain[0].VerifyHostname(n.Advertised()) == nil
 }
 
 // sharedNames returns the names in the replicas' serving certificates, except their own.

@@ -32,6 +32,8 @@ type Cluster struct {
 	Healthy  *healthy.Record
 	Config   stored.Cluster
 	Replicas []*Node
+	// HasNoPeers says that the node's etcd is known to have no other member.
+	HasNoPeers bool
 	// Served are the chains that servers have presented to the run.
 	Served [][]*x509.Certificate
 	// Errors are the messages that the run's findings quote, and Wanted the names that clients fail to verify.

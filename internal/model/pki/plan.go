@@ -25,6 +25,9 @@ type Request struct {
 	Names      []string `json:"names,omitempty"`
 	// Server is the host:port of a kubeconfig.
 	Server string `json:"server,omitempty"`
+	Profile
+	// FinishesRotation says that the components may still run with the earlier CA, and must restart.
+	FinishesRotation bool `json:"finishesRotation,omitempty"`
 
 	// Certs is the CA that is put back, as PEM, and From the copy of the key that is put back.
 	Certs string `json:"certs,omitempty"`
@@ -54,8 +57,10 @@ type Plan struct {
 	Node *Node
 	// PutBack has the CAs whose earlier certificate or key was found, and Lost those that were changed and not found.
 	PutBack, Lost []*Authority
-	Issues        []Issue
-	Refused       []Refusal
+	// Rotating has the CAs whose rotation the operator must finish or abandon.
+	Rotating []*Authority
+	Issues   []Issue
+	Refused  []Refusal
 }
 
 // Plan finds the node's faults and their repair.
@@ -72,6 +77,8 @@ func (n *Node) Plan(cluster Cluster) Plan {
 		// With the earlier CA, a component would not work on a certificate that cannot be issued again.
 		breaksReader := slices.ContainsFunc(p.Refused, func(r Refusal) bool { return r.CAPath == a.Path && r.Reader != "" && r.Kind == Untrusted })
 		switch {
+		case a.awaitsChoice():
+			p.Rotating = append(p.Rotating, a)
 		case a.CertFrom+a.KeyFrom != "" && !breaksReader:
 			p.PutBack = append(p.PutBack, a)
 		case a.IsChanged:
@@ -87,18 +94,20 @@ func (n *Node) Plan(cluster Cluster) Plan {
 }
 
 func (n *Node) request(f Fault, ca *Authority, cluster Cluster) (r Request, obstacle string) {
-	if needsKey := f.Name != KubeletConf; ca.Obstacle != "" && (needsKey || ca.Certs == nil) {
+	if needsKey := f.Name != KubeletConf; ca.Obstacle != "" && (needsKey || ca.Certs == nil || ca.awaitsChoice()) {
 		return r, ca.Obstacle
 	}
 	r.CA, r.Names = Fingerprint(ca.Certs), n.namesToIssue(f, ca, cluster)
 	r.CommonName, r.Groups = n.kubeadmSubject(f.Credential)
+	r.Profile, r.FinishesRotation = n.profileFor(f, ca, cluster), ca.Rotation != nil
 	_, isNameProven := n.kubeletName()
-	// A client that only needs new dates keeps its subject, which the cluster's RBAC bindings or etcd's users may name.
+	// A client that only needs new dates or a new key keeps its subject, which the cluster's RBAC bindings or etcd's users may name.
 	chain := n.chain(f.Credential)
-	isOutdated := (f.Kind == Expired || f.Kind == NotYetValid) && !n.hasWrongIdentity(f.Credential, chain[0], cluster)
+	isOutdated := f.Kind == Expired || f.Kind == NotYetValid
+	hasRightSubject := (isOutdated || n.hasOnlyLostKey(f, ca)) && !n.hasWrongIdentity(f.Credential, chain[0], cluster)
 	isOwn := IsSignedBy(chain, ca.Certs) && f.Name == KubeletClient && chain[0].Subject.CommonName == r.CommonName
 	switch {
-	case (isOutdated && r.Names == nil) || isOwn:
+	case (hasRightSubject && r.Names == nil) || isOwn:
 		r.CommonName, r.Groups = chain[0].Subject.CommonName, chain[0].Subject.Organization
 	case f.Name == Kubelet && !isNameProven:
 		return r, "the node's other files do not confirm that its name is " + strings.TrimPrefix(r.CommonName, nodePrefix)
@@ -143,6 +152,11 @@ func (n *Node) serverFor(f Fault, ca *Authority, cluster Cluster) string {
 func (n *Node) Minor() int {
 	m, _ := n.Manifest(host.APIServer)
 	return kube.ImageMinor(m.Image)
+}
+
+// FinishesRotation reports whether the plan moves the remaining certificates to a new CA.
+func (p Plan) FinishesRotation() bool {
+	return slices.ContainsFunc(p.Issues, func(i Issue) bool { return i.Request.FinishesRotation })
 }
 
 // IsEmpty reports whether the plan changes nothing.

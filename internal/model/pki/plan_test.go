@@ -56,7 +56,7 @@ func (m *machine) writeClient(conf string, client pkitest.Pair) {
 
 func (m *machine) node() *Node {
 	n := host.Node{Name: m.name, Addresses: []string{m.address}}
-	files := host.Files{Configs: []host.ServiceFile{{Path: "/var/lib/kubelet/kubeadm-flags.env"}}, CACopies: m.copies}
+	files := host.Files{Configs: []host.ServiceFile{{Path: "/var/lib/kubelet/kubeadm-flags.env"}}, CACopies: m.copies, Endpoint: m.address + ":6443"}
 	more := map[host.Role][]string{
 		host.APIServer: {"--advertise-address=" + m.address, "--etcd-servers=https://127.0.0.1:2379"},
 		host.Etcd:      {"--name=cp-" + m.address[len(m.address)-1:], "--initial-advertise-peer-urls=https://" + m.address + ":2380"},
@@ -93,12 +93,17 @@ func summary(p Plan) (lines []string) {
 	for _, a := range p.Lost {
 		lines = append(lines, "lost "+a.Path)
 	}
+	for _, a := range p.Rotating {
+		lines = append(lines, "rotating "+a.Path)
+	}
 	for _, i := range p.Issues {
 		r := i.Request
 		lines = append(lines, strings.Join(strings.Fields(fmt.Sprintf("%s %s: %s %s %s", i.Name, i.Kind, r.CommonName, strings.Join(slices.Concat(r.Groups, r.Names), " "), r.Server)), " "))
 	}
 	for _, r := range p.Refused {
-		lines = append(lines, fmt.Sprintf("%s refused: %s", r.Name, r.Reason))
+		if !slices.ContainsFunc(p.Rotating, func(a *Authority) bool { return a.Path == r.CAPath }) {
+			lines = append(lines, fmt.Sprintf("%s refused: %s", r.Name, r.Reason))
+		}
 	}
 	return lines
 }
@@ -191,13 +196,15 @@ func TestPlan(t *testing.T) {
 			[]string{"put back " + dir + "ca.crt from " + etc + "controller-manager.conf"},
 		},
 		"a new CA is not put back without its key": {func(m *machine) { m.writePair("ca", other.CA) }, []string{"lost " + dir + "ca.crt"}},
-		"a new CA is put back with a copy of its key, and what it has issued is replaced": {func(m *machine) {
+		"a new CA that has issued nothing is put back with a copy of its key": {func(m *machine) {
+			m.copies = []host.File{Inspect("/root/ca.key", []byte(m.CA.Key))}
+			m.writePair("ca", other.CA)
+		}, []string{"put back " + dir + "ca.crt from " + etc + "controller-manager.conf /root/ca.key"}},
+		"a new CA that has issued a certificate stays": {func(m *machine) {
 			m.copies = []host.File{Inspect("/root/ca.key", []byte(m.CA.Key))}
 			m.writePair("ca", other.CA)
 			m.writePair("apiserver-kubelet-client", other.CA.Issue(pkitest.Leaf{Name: "kube-apiserver-kubelet-client"}))
-		}, []string{
-			"put back " + dir + "ca.crt from " + etc + "controller-manager.conf /root/ca.key", "apiserver-kubelet-client untrusted: kube-apiserver-kubelet-client",
-		}},
+		}, []string{"rotating " + dir + "ca.crt"}},
 		"a replica has etcd's earlier CA": {func(m *machine) {
 			m.known.Replicas = []*Node{second.node()}
 			m.writePair("etcd/ca", other.Etcd)
@@ -213,10 +220,16 @@ func TestPlan(t *testing.T) {
 			m.writePair("apiserver-kubelet-client", earlier.CA.Issue(pkitest.Leaf{Name: "kube-apiserver-kubelet-client"}))
 			m.modified[dir+"apiserver-kubelet-client.crt"] = installed.AddDate(-1, 0, 0)
 		}, []string{"apiserver-kubelet-client untrusted: kube-apiserver-kubelet-client"}},
-		"a CA is not put back if a certificate of the new one cannot be replaced": {func(m *machine) {
+		"the CA of the replicas does not replace a new one that is in use": {func(m *machine) {
 			m.known.Replicas = []*Node{second.node()}
 			m.writePair("etcd/ca", other.Etcd)
 			m.writePair("etcd/peer", other.Etcd.Issue(pkitest.Leaf{Name: "cp-1"}))
+		}, []string{"rotating " + dir + "etcd/ca.crt"}},
+		"a CA is not put back if a certificate of the wrong one cannot be replaced": {func(m *machine) {
+			retired := pkitest.NewCA("etcd-ca", installed.AddDate(-1, 0, 0))
+			m.known.Replicas = []*Node{second.node()}
+			m.writePair("etcd/ca", retired)
+			m.writePair("etcd/peer", retired.Issue(pkitest.Leaf{Name: "cp-1"}))
 		}, []string{"lost " + dir + "etcd/ca.crt", "etcd-peer refused: " + dir + "etcd/ca.key is not the key of " + dir + "etcd/ca.crt"}},
 		"an admin.conf that is restricted on purpose": {func(m *machine) {
 			m.writeClient("admin.conf", m.CA.Issue(pkitest.Leaf{Name: "viewer"}))

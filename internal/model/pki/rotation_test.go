@@ -81,6 +81,34 @@ func TestARotationIsKeptWithAndWithoutARecord(t *testing.T) {
 			m.backUp("new", rotated.CA)
 			delete(m.files, dir+"ca.key")
 		}, []string{"put back " + dir + "ca.crt from /root/new.key"}},
+		"only the serving certificate has followed": {
+			func(m *machine) { m.take(rotated, "ca", "apiserver") }, []string{"rotating " + dir + "ca.crt"},
+		},
+		"only admin.conf has followed": {func(m *machine) {
+			m.take(rotated, "ca")
+			m.write(etc+"admin.conf", rotated.files[etc+"admin.conf"])
+		}, []string{"rotating " + dir + "ca.crt"}},
+		"one certificate has followed, and the new key is lost": {func(m *machine) {
+			m.take(rotated, "ca", "apiserver")
+			delete(m.files, dir+"ca.key")
+		}, []string{"rotating " + dir + "ca.crt"}},
+		"one of etcd's certificates has followed, and it may have other members": {
+			func(m *machine) { m.take(rotated, "etcd/ca", "etcd/server") }, []string{"rotating " + dir + "etcd/ca.crt"},
+		},
+		"a bundle is lost, and only the new key is left": {func(m *machine) {
+			m.take(rotated, "ca")
+			delete(m.files, dir+"ca.crt")
+		}, []string{"lost " + dir + "ca.crt"}},
+		"a bundle is lost before its new CA has signed anything": {func(m *machine) {
+			m.take(rotated, "ca")
+			m.backUp("bundle", pkitest.Pair{Cert: rotated.CA.Cert + old.CA.Cert})
+			delete(m.files, dir+"ca.crt")
+		}, []string{"put back " + dir + "ca.crt from /root/bundle.crt"}},
+		"the key of a bundle is lost before its new CA has signed anything": {func(m *machine) {
+			m.write(dir+"ca.crt", rotated.CA.Cert+old.CA.Cert)
+			m.backUp("new", rotated.CA)
+			delete(m.files, dir+"ca.key")
+		}, []string{"put back " + dir + "ca.crt from /root/new.key"}},
 		"a renewed CA issues": {func(m *machine) {
 			m.writePair("ca", old.CA.Renew(now))
 			m.write(etc+"scheduler.conf", "")
@@ -144,5 +172,19 @@ func TestNamesThatChangedAfterTheRecordAreKept(t *testing.T) {
 		if !slices.Contains(names, "new.example.com") || slices.Contains(names, "api.example.com") {
 			t.Errorf("without %s: got %q, want new.example.com in place of api.example.com", lost, names)
 		}
+	}
+}
+
+func TestTheOnlyEtcdMemberFinishesItsRotation(t *testing.T) {
+	m := newMachine(pkitest.NewCluster(installed), 1)
+	m.backUp("etcd", m.Etcd)
+	m.take(newMachine(pkitest.NewCluster(now.Add(-time.Hour)), 1), "etcd/ca", "etcd/server")
+	plan := m.node().Plan(Cluster{HasNoPeers: true})
+	var got []Name
+	for _, i := range plan.Issues {
+		got = append(got, i.Name)
+	}
+	if want := []Name{EtcdClient, EtcdPeer, EtcdHealthcheck}; !slices.Equal(got, want) || len(plan.PutBack) > 0 || !plan.FinishesRotation() {
+		t.Errorf("got %q, want new certificates for %q", summary(plan), want)
 	}
 }

@@ -68,7 +68,7 @@ type SigningKey struct {
 }
 
 // PlanTrust finds the keys in use that an API server does not trust. A key is in use if an API server signs with it, or if it has
-// signed the token of a pod. A key that no API server trusts is retired once more pods have tokens of the current keys.
+// signed the token of a pod. A lost sa.pub also gets the keys that all other nodes have. A key that no API server trusts is retired once more pods have tokens of the current keys.
 //
 // It returns false if there is no such key, if the nodes may be of different clusters, or if
 // a restart would make an API server forget a key.
@@ -117,7 +117,7 @@ func keysInUse(servers []*Node) (keys []SigningKey) {
 		pods := podsSignedBy(servers, id)
 		isTrusted := slices.ContainsFunc(servers, func(n *Node) bool { return n.trusts(id) })
 		isRetired := !isTrusted && pods < withCurrentKey
-		return pods > 0 && !isRetired
+		return (pods > 0 && !isRetired) || isLackedOnlyByLostFiles(servers, id)
 	}
 	for _, n := range servers {
 		for _, f := range n.named.SigningKeys {
@@ -125,6 +125,15 @@ func keysInUse(servers []*Node) (keys []SigningKey) {
 		}
 	}
 	return keys
+}
+
+// isLackedOnlyByLostFiles reports whether some API server trusts a key, and all that do not have lost their sa.pub.
+func isLackedOnlyByLostFiles(servers []*Node, keyID string) bool {
+	others := slices.DeleteFunc(slices.Clone(servers), func(n *Node) bool { return n.trusts(keyID) })
+	return len(others) < len(servers) && !slices.ContainsFunc(others, func(n *Node) bool {
+		public, _ := SigningFiles(n.Node)
+		return n.signingFile(public).PublicKeys != ""
+	})
 }
 
 func podsSignedBy(servers []*Node, keyID string) (pods int) {

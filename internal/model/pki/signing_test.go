@@ -42,6 +42,7 @@ func TestPlanTrust(t *testing.T) {
 		"a copy has the key of a pod's token":                    {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "a"}}, "a from cp-1: cp-1"},
 		"no token needs the key of a copy":                       {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "b"}}, ""},
 		"most tokens have followed a rotation":                   {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "abb"}}, ""},
+		"a lost sa.pub gets the second key of the other nodes":   {[]signer{{signs: "a", trusts: "ab"}, {signs: "a"}}, "a from cp-1, b from cp-1: cp-2"},
 		"a retired key stays on its own node":                    {[]signer{{signs: "a", trusts: "ab"}, usual}, ""},
 		"a node has become a separate cluster":                   {[]signer{usual, {signs: "b", trusts: "b", hasOwnCA: true}}, ""},
 	} {
