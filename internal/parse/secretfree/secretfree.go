@@ -1,4 +1,5 @@
-// Package secretfree decides whether a node's configuration file may be copied to another machine.
+// Package secretfree decides whether a node's configuration file may be copied to another machine, and whether one of its values
+// may be recorded or shown there.
 //
 // Redaction finds the secrets that it knows, which is not enough for a whole file. This package works the other way round: it
 // accepts a file only if it knows every key, flag, variable and comment, and if every value has a plain form.

@@ -73,7 +73,37 @@ func TestDiffMask(t *testing.T) {
        name: OTEL_EXPORTER_OTLP_HEADERS
 +    server: https://audit.example/§
 +    server: https://10.0.0.1:6443
-+    - --oidc-issuer-url=https://login.example/realms/staff # §
+     command:
++    - --oidc-issuer-url=https://login.example/§ # §
++    - --licence=§
++    - --licence
++    - §
++    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379
++    - --request-timeout
++    - 1m0s
+ staticPodURL: https://pods.example?§
+ staticPodURLHeader:
+   name: §
+   X-Team:
+   - §
+ clusterDNS:
+-- 10.96.0.11
++- 10.96.0.10
+ featureGates:
++  NodeSwap: true
++tenant: §
++defaults: {enforce: restricted}
+ [plugins."io.containerd.grpc.v1.cri"]
++  tenant = §
++  sandbox_image = "registry.k8s.io/pause:3.10"
+ [plugins.registry.headers]
++  state = §
+ [plugins.other]
++  "tenant": §
++ExecStartPre=§
++ExecStart=/usr/bin/kubelet $KUBELET_EXTRA_ARGS --licence § --node-ip 10.0.0.1
++KUBELET_EXTRA_ARGS=--v=2 --manifest-url-header=§
++subject: CN=system:node:cp-1,O=system:nodes
 -Environment=GOGC=5 TENANT=§
 -TENANT=§
 +KUBELET_EXTRA_ARGS="--v=2 --mistyped=1"
@@ -86,6 +116,32 @@ restarts the kubelet
 		again := workstation.Line(got)
 		if want := strings.ReplaceAll(line, "§", masked); got != want || again != want {
 			t.Errorf("got %q and then %q, want %q", got, again, want)
+		}
+	}
+}
+
+func TestDiffMaskHidesAMapWithAnUnknownKey(t *testing.T) {
+	for _, line := range []string{"+defaults: {enforce: restricted, tenant: tulip}", "+- {name: TENANT, value: tulip}", "+env: [{name: TENANT, value: tulip}]", "+- [tulip]"} {
+		var mask DiffMask
+		mask.Line("@@ -0,0 +1 @@")
+		if got := mask.Line(line); strings.Contains(got, "tulip") {
+			t.Errorf("got %q", got)
+		}
+	}
+}
+
+func TestDiffMaskShowsStockFiles(t *testing.T) {
+	archive, err := txtar.ParseFile("testdata/stock.txtar")
+	if err != nil || len(archive.Files) == 0 {
+		t.Fatalf("no files: %v", err)
+	}
+	for _, f := range archive.Files {
+		var mask DiffMask
+		mask.Line("@@ -0,0 +1 @@")
+		for line := range strings.SplitSeq(string(f.Data), "\n") {
+			if got := mask.Line("+" + line); got != "+"+line {
+				t.Errorf("%s: got %q for %q", f.Name, got, line)
+			}
 		}
 	}
 }

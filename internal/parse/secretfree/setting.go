@@ -1,0 +1,48 @@
+package secretfree
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// Flag reports whether the value of a component's flag is known to hold no secret.
+func Flag(name, value string) bool {
+	name = strings.TrimLeft(name, "-")
+	if name == "etcd-servers-overrides" { // group/resource#URL;URL
+		value = strings.NewReplacer("#", ",", ";", ",").Replace(value)
+	}
+	return smallValue().MatchString(value) || (isKnownFlag(name) && isPlainValue(value))
+}
+
+var listIndex = lazyregexp.New(`\[\d+\]`)
+
+// Setting reports whether one value of a file is known to hold no secret. The name is its dotted path.
+func Setting(t host.FileType, name, value string) bool {
+	keys := strings.Split(unquote(listIndex().ReplaceAllString(name, "")), ".")
+	switch {
+	case smallValue().MatchString(value):
+		return true
+	case slices.ContainsFunc(keys, isCredential), !isPlainList(value):
+		return false
+	case t == host.UnitFile && isListed("variable", strings.ToUpper(name)):
+		return true
+	}
+	for i := range keys { // a key such as memory.available has dots of its own
+		if isListed(list(t), strings.Join(keys[i:], ".")) {
+			return true
+		}
+	}
+	return false
+}
+
+func isCredential(key string) bool { return isListed("credential", key) }
+
+// isPlainList also accepts several values, with or without brackets and quotes.
+func isPlainList(value string) bool {
+	return all(strings.Fields(unquote(value)), func(item string) bool {
+		return isPlainValue(strings.TrimSuffix(strings.TrimPrefix(item, "["), "]"))
+	})
+}
