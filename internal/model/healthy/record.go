@@ -7,7 +7,8 @@
 // of their files; the nodes' versions, roles, taints and pod limits; DaemonSets, quotas, admission, flow control, API extensions,
 // PriorityClasses and StorageClasses; the Deployments, Services, ServiceAccounts and ConfigMap names of kube-system;
 // digests of the default roles and bindings; rates and latencies; and the problems. It is redacted like a capture, and
-// leaves out a kind with over 250 objects.
+// leaves out a kind with over 250 objects. Of a flag or a setting of a node's file that is not known to hold no secret, it has
+// only a digest: see [Part.Conceal].
 //
 // It also has up to 128 KiB of objects as JSON, so that a change can be taken back: see [History.Revert]. These are the
 // admission, flow control and quota objects, APIServices, PriorityClasses, the nodes' role labels, the Services of

@@ -23,7 +23,7 @@ type Part struct {
 	Name string `json:"name"`
 	// Aspect is set for an instance: "flags", "mounts".
 	Aspect string `json:"aspect,omitempty"`
-	// Values are redacted. A long one is replaced by its digest.
+	// Values are redacted. A long one is replaced by its digest. So is, once stored, one that is not known to be safe.
 	Values map[string]string `json:"values,omitempty"`
 	// Object has the fields of an API object that a revert can write back, as JSON. It is absent if the object is large,
 	// or if redaction would change it. Older records have none.
