@@ -38,7 +38,7 @@ func (p Part) MarshalJSON() ([]byte, error) {
 // Conceal returns a value of one of the part's settings as it is stored: a digest, unless it is known to hold no secret.
 func (p *Part) Conceal(name, value string) string {
 	switch {
-	case IsDigest(value), concealed().MatchString(value), p.isSecretFree(name, value):
+	case value == "", IsDigest(value), concealed().MatchString(value), p.isSecretFree(name, value):
 		return value
 	case IsRedacted(value): // its digest would depend on how the stand-ins are numbered
 		return concealedPrefix

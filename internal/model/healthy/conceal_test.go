@@ -25,6 +25,7 @@ func TestARecordKeepsOnlyValuesThatAreKnownToBeSafe(t *testing.T) {
 
 		{"flags", "--v", "2"},
 		{"flags", "--mistyped", "true"},
+		{"runtime configuration", cri + "new_timeout", "1m30s"},
 		{"flags", "--request-timeout", "1m0s"},
 		{"flags", "--etcd-servers", "https://10.0.0.1:2379,https://[fd00::1]:2379"},
 		{"flags", "--etcd-servers-overrides", "/events#https://10.0.0.1:2379;https://10.0.0.2:2379"},

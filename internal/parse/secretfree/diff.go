@@ -120,7 +120,7 @@ func (m *DiffMask) maskField(indent int, written, separator, value string) strin
 	if !m.hidden && !isSafe && !(isKnown && isEmpty) {
 		m.hidden, m.hiddenIndent = !strings.Contains(separator, "="), indent // TOML's indentation means nothing
 	}
-	if isSafe || isEmpty || smallValue().MatchString(bare) {
+	if isSafe || isEmpty || isMeasure(bare) {
 		return written + separator + value
 	}
 	return written + separator + maskValue(value)

@@ -14,7 +14,7 @@ func Flag(name, value string) bool {
 	if name == "etcd-servers-overrides" { // group/resource#URL;URL
 		value = strings.NewReplacer("#", ",", ";", ",").Replace(value)
 	}
-	return smallValue().MatchString(value) || (isKnownFlag(name) && isPlainValue(value))
+	return isMeasure(value) || (isKnownFlag(name) && isPlainValue(value))
 }
 
 var listIndex = lazyregexp.New(`\[\d+\]`)
@@ -23,7 +23,7 @@ var listIndex = lazyregexp.New(`\[\d+\]`)
 func Setting(t host.FileType, name, value string) bool {
 	keys := strings.Split(unquote(listIndex().ReplaceAllString(name, "")), ".")
 	switch {
-	case smallValue().MatchString(value):
+	case isMeasure(value):
 		return true
 	case slices.ContainsFunc(keys, isCredential), !isPlainList(value):
 		return false
@@ -36,6 +36,13 @@ func Setting(t host.FileType, name, value string) bool {
 		}
 	}
 	return false
+}
+
+var measure = lazyregexp.New(`^(\d{1,5}([KMGT]i?|%)?|(\d{1,5}(ms|s|m|h)){1,3})$`)
+
+// isMeasure reports whether a value is a switch, a port, a size or a duration. It is taken for safe whatever its name is.
+func isMeasure(value string) bool {
+	return smallValue().MatchString(value) || measure().MatchString(value)
 }
 
 func isCredential(key string) bool { return isListed("credential", key) }
