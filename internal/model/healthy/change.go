@@ -134,11 +134,11 @@ func differences(old, p *Part) (out []Change) {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(old.Values)), maps.Keys(p.Values))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		was, is := old.Values[name], p.Values[name]
+		was, is := old.Conceal(name, old.Values[name]), p.Conceal(name, p.Values[name])
 		if (name == taints || name == allocatablePods) && (was == "" || is == "") {
 			continue
 		}
-		if readable := was == "" || is == "" || !IsRedacted(was) && !IsRedacted(is); readable && was != is && name != Revision && name != "" {
+		if readable := was == "" || is == "" || (IsComparable(was) && IsComparable(is)); readable && was != is && name != Revision && name != "" {
 			out = append(out, Change{Action: Altered, Setting: name, Old: was, New: is})
 		}
 	}

@@ -69,3 +69,13 @@ func storeAndRead(t *testing.T, r *Record) *Record {
 	}
 	return r
 }
+
+func TestAChangeOfAConcealedValueIsSeen(t *testing.T) {
+	with := func(value string) Setup {
+		return Setup{Parts: []Part{{Kind: "kubelet", Name: "cp-1", Aspect: "flags", Values: map[string]string{"--licence": value}}}}
+	}
+	changes := storeAndRead(t, &Record{Version: Version, Setup: with("tulip-1")}).Compare(with("tulip-2"))
+	if len(changes) != 1 || strings.Contains(changes[0].Summary, "tulip") {
+		t.Errorf("got %v, want one change without its values", changes)
+	}
+}
