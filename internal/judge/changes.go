@@ -32,7 +32,9 @@ func (j Judge) listChanges(r Result) Result {
 	changes := sibling.Read(all).Changes(r.Stored())
 	errors := errorsOf(r.Findings)
 	for n, x := range changes {
-		changes[n].List = setup.RepairOfList(x.Forward(), errors)
+		if x.Others != sibling.IsSet && !x.Theirs {
+			changes[n].List = setup.RepairOfList(x.Forward(), errors)
+		}
 	}
 	for _, x := range changes {
 		if x.Aspect == sibling.NetworkConfig && !isOnlyChange(x, changes) && slices.ContainsFunc(r.Findings, shadowsWith(x.File)) {
