@@ -25,7 +25,7 @@ func TestPropertiesOfInnocentChanges(t *testing.T) {
 	}
 	innocent := []property{
 		{"flag", rewriting(innocentFlags), sameFirstAndRepair},
-		{"recent-flags", rewriting(recentFlags), sameFirstAndRepair},
+		{"recent-flags", withRecentFlags, sameFirstAndRepair},
 		{"label", rewriting(innocentLabel), sameFirstAndRepair},
 		{"object", rewriting(innocentObject), sameFirstAndRepair},
 	}
@@ -74,12 +74,16 @@ func recentFlags(r *rand.Rand, _ time.Time) func(string) string {
 		{"kube-controller-manager", "--leader-elect-lease-duration=30s --leader-elect-renew-deadline=20s", "--cluster-name=prod"},
 		{"kube-scheduler", "--leader-elect-lease-duration=30s", "--permit-port-sharing=true"},
 	})
-	return func(text string) string {
-		if aged := withAgedManifest(text); aged != text {
-			return add(aged)
+	return func(text string) string { return add(withAgedManifest(text)) }
+}
+
+func withRecentFlags(r *rand.Rand, in incident, was baseline) (incident, precondition) {
+	for _, m := range membersOf(in.captures[0]) {
+		if manifestTime.MatchString(m.text) {
+			return rewriting(recentFlags)(r, in, was)
 		}
-		return text
 	}
+	return in, "it has a node's manifests"
 }
 
 var manifestTime = regexp.MustCompile(`"path":"/etc/kubernetes/manifests/kube-[a-z-]+\.yaml","role".*?"modified":"([^"]+)"`)
