@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
@@ -25,11 +26,12 @@ type merit int
 const (
 	restores merit = iota // undoes what closed a node that is meant for the pod
 	plain
-	narrow     // helps one of several workloads
-	partial    // leaves pods Pending
-	doubtful   // takes from the pod or from others what they probably need
-	strays     // brings the pod to nodes that are not meant for it
-	trespasses // or to the control plane
+	narrow      // helps one of several workloads
+	partial     // leaves pods Pending
+	doubtful    // takes from the pod or from others what they probably need
+	overreaches // takes it from all pods of a DaemonSet, or ends a pod for good, for the sake of one node
+	strays      // brings the pod to nodes that are not meant for it
+	trespasses  // or to the control plane
 	useless
 )
 
@@ -57,8 +59,8 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		if m >= doubtful {
 			change.Cost.Confined = false
 		}
-		if slices.ContainsFunc(c.Edits, x.starves) {
-			change = change.unless(needsMore)
+		if i := slices.IndexFunc(c.Edits, x.starves); i >= 0 {
+			change = change.unless(needsMore).givingUp(s.lostReservation(c.Edits[i].Resource))
 		}
 		if m == trespasses {
 			change.Waits = strings.TrimPrefix(change.Waits+"; these nodes are meant for the control plane", "; ")
@@ -98,6 +100,14 @@ func (g *grouper) sacrifices(x Group, s subject, e fit.Edit) bool {
 // starves reports whether an edit takes most of a request that a node could meet.
 func (g Group) starves(e fit.Edit) bool {
 	return e.Kind == fit.LowerRequest && (e.To == 0 || e.To < e.From/2 && !oversized(g, e.Resource))
+}
+
+// lostReservation is what a workload gives up with most of a request.
+func (s subject) lostReservation(resource string) string {
+	if s.owner.Kind == "DaemonSet" {
+		return "most of the " + resource + " that is reserved for the DaemonSet's pod on every node"
+	}
+	return "most of the " + resource + " that is reserved for each pod"
 }
 
 // replicas counts the pods that a change has to place. Those with volumes, devices or a node of their own are not copies.
@@ -140,6 +150,9 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 			return doubtful
 		}
 	case fit.LowerRequest:
+		if x.starves(e) && s.owner.Kind == "DaemonSet" {
+			return overreaches
+		}
 		if x.starves(e) {
 			return doubtful
 		}
@@ -154,10 +167,21 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 	case len(e.Pods) == 0 || e.Self:
 	case g.onlySiblings(x, e.Pods): // their replacements would wait instead
 		return useless
+	case s.owner.Kind == "DaemonSet" && !g.areReplaceable(e):
+		return overreaches
 	default:
 		return doubtful
 	}
 	return plain
+}
+
+// areReplaceable reports whether each pod that an edit stops has a controller, and no disruption budget forbids that.
+func (g *grouper) areReplaceable(e fit.Edit) bool {
+	isBare := func(r fit.Ref) bool {
+		pod := g.in.World.Find(r.Namespace, r.Name)
+		return pod == nil || metav1.GetControllerOf(pod) == nil
+	}
+	return len(e.Breaks) == 0 && !slices.ContainsFunc(e.Pods, isBare)
 }
 
 // relabels reports whether a label says something about the nodes that an edit would falsify.

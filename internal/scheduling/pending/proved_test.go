@@ -1,0 +1,38 @@
+package pending
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/collectors/placement"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/fit"
+)
+
+func TestMovingAPodComesBeforeStarvingADaemonSet(t *testing.T) {
+	controller := []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
+	world := &placement.World{}
+	world.Pods = []*corev1.Pod{
+		{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-1", OwnerReferences: controller}},
+		{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "bare"}},
+	}
+	g := &grouper{in: Input{World: world}}
+	agent := subject{pod: &corev1.Pod{}, ns: "monitoring", owner: pods.Owner{Kind: "DaemonSet", Name: "agent"}}
+	cut := g.meritOf(Group{}, agent, fit.Edit{Kind: fit.LowerRequest, Resource: "cpu", From: 200, To: 20})
+	for _, tt := range []struct {
+		name, pod string
+		breaks    []fit.Ref
+		isFirst   bool
+	}{
+		{"a replica", "web-1", nil, true},
+		{"a replica under a budget", "web-1", []fit.Ref{{Name: "web"}}, false},
+		{"a pod that nothing creates again", "bare", nil, false},
+	} {
+		move := g.meritOf(Group{}, agent, fit.Edit{Kind: fit.EvictPods, Pods: []fit.Ref{{Namespace: "shop", Name: tt.pod}}, Breaks: tt.breaks})
+		if got := move < cut; got != tt.isFirst {
+			t.Errorf("%s: got first %t, want %t", tt.name, got, tt.isFirst)
+		}
+	}
+}
