@@ -17,7 +17,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -27,6 +29,7 @@ type file struct {
 	*addon
 	key, text string
 	stored    kubeadm.Config
+	recorded  string // the text in the last healthy run, if that is known
 }
 
 func (a *addon) config() {
@@ -40,7 +43,8 @@ func (a *addon) config() {
 	first := len(a.found)
 	stored, _ := checks.One(a.p, kubeadm.Stored)
 	read := func(key string, compare func(file)) {
-		if f := (file{a, key, c.Files[key], stored}); strings.TrimSpace(f.text) == "" {
+		f := file{a, key, c.Files[key], stored, a.history.RecordedFile("kube-system/"+a.name, key)}
+		if strings.TrimSpace(f.text) == "" {
 			f.differs(key, isMissing)
 		} else {
 			compare(f)
@@ -52,8 +56,26 @@ func (a *addon) config() {
 		read("config.conf", file.proxySettings)
 		read("kubeconfig.conf", file.proxyServer)
 	}
-	if a.repairFiles(a.found[first:]); len(a.found) == first {
-		a.touched(c)
+	a.dropStaleDefaults(a.found[first:])
+	a.repairFiles(a.found[first:], c.Files)
+	if len(a.found) == first {
+		a.touched()
+	}
+}
+
+// dropStaleDefaults removes the fixes that would give kubeadm's value to a setting which the last healthy run had customized.
+// The record lacks the text of a file that has a comment or an unknown plugin.
+func (a *addon) dropStaleDefaults(all []*difference) {
+	if a.history.Record == nil {
+		return
+	}
+	for _, d := range all {
+		d.identify()
+		part := a.history.Record.Setup.Find(d.ref.Kind, recordedName(d.ref), "")
+		wasCustomized := part != nil && part.Customized[d.Setting] != ""
+		if wasCustomized && d.mayBeDeliberate() && !d.fix.isRecorded {
+			d.fix = fileFix{}
+		}
 	}
 }
 
@@ -61,7 +83,7 @@ func (a *addon) config() {
 const recentEdit = time.Hour
 
 // touched records a recent edit of a ConfigMap in which no difference was found.
-func (a *addon) touched(c defaults.Config) {
+func (a *addon) touched() {
 	r := defaults.InSystem("ConfigMap", a.name)
 	e := difference{object: a.have.Get(r)}.lastWrite()
 	if e.Time == nil || e.Manager == "kubeadm" || clock.Server(a.p).Sub(e.Time.Time) > recentEdit {
@@ -75,9 +97,7 @@ func (a *addon) touched(c defaults.Config) {
 	d.repair = []checks.Remedy{{
 		Title: "read ConfigMap kube-system/" + a.name, Command: "kubectl -n kube-system get configmap " + a.name + " -o yaml", Risk: checks.ReadOnly,
 	}}
-	if corefile := c.Files["Corefile"]; corefile == "" || corefile != a.defaultCorefile() {
-		d.repair = append(d.repair, a.replaceFile(d)...)
-	}
+	d.repair = append(d.repair, a.correctByHand(d)...)
 }
 
 // describe turns what is said of the file, such as "lacks the plugin", into what is said of its ConfigMap.
@@ -103,7 +123,26 @@ func (f file) differs(field, format string, args ...any) *difference {
 
 // set returns the fix that gives a field of a YAML file a value.
 func (f file) set(path, name, value string) fileFix {
-	return fileFix{change(edit.SetInFile, f.key+":"+path, value), "set " + name + " to " + value, false}
+	return fileFix{change: change(edit.SetInFile, f.key+":"+path, value), title: "set " + name + " to " + value}
+}
+
+// setAsRecorded returns the fix that gives a field of a YAML file its value of the last healthy run. That is the zero fix if
+// the value is the same. It returns false if the record has none.
+func (f file) setAsRecorded(path, name string, present any) (fileFix, bool) {
+	var doc any
+	at, err := field.Parse(path)
+	if err != nil || yaml.Unmarshal([]byte(f.recorded), &doc) != nil {
+		return fileFix{}, false
+	}
+	value, err := at.Get(doc)
+	if err != nil || value == nil {
+		return fileFix{}, false
+	}
+	if asJSON(value) == asJSON(present) {
+		return fileFix{}, true
+	}
+	title := "set " + name + " to " + asJSON(value)
+	return fileFix{change: change(edit.SetInFile, f.key+":"+path, value), title: title, isRecorded: true}, true
 }
 
 // proxySettings compares with kubeadm's componentconfigs/kubeproxy.go, which leaves all but a few settings at their zero value.
@@ -134,9 +173,12 @@ func (f file) proxySettings() {
 				continue
 			}
 			whereas := ", which kubeadm leaves unset"
-			fix := fileFix{edit.Change{Op: edit.RemoveInFile, Name: f.key + ":" + path}, "remove " + path, false}
+			fix := fileFix{change: edit.Change{Op: edit.RemoveInFile, Name: f.key + ":" + path}, title: "remove " + path}
 			if want != nil && want[0] != "" {
 				whereas, fix = f.whereas(asJSON(want[0])), f.set(path, path, want[0])
+			}
+			if recorded, ok := f.setAsRecorded(path, path, value); ok {
+				fix = recorded
 			}
 			d := f.differs(path, "has %s: %s%s", path, asJSON(value), whereas).withValues(cmp.Or(want...), text)
 			d.fix = fix
@@ -172,7 +214,14 @@ func (f file) proxyServer() {
 		f.differs("server", "names no server")
 	case f.stored.Known && len(known) > 0 && !slices.Contains(known, m[1]):
 		d := f.differs("server", "has the server %s%s", m[1], f.whereas(known[0])).withValues(known[0], m[1])
-		d.fix = f.set("clusters[0].cluster.server", "the server", known[0])
+		const path = "clusters[0].cluster.server"
+		d.fix = f.set(path, "the server", known[0])
+		// An edit of kubeadm's configuration may have moved the endpoint since the last healthy run.
+		isReconfigured := slices.ContainsFunc(f.history.Changes, func(c healthy.Change) bool { return c.Name == "kube-system/kubeadm-config" })
+		if recorded, ok := f.setAsRecorded(path, "the server", m[1]); ok && !isReconfigured {
+			d.fix = recorded
+		}
+		d.isUnresolved = true
 		d.Needed, d.Words = false, [][]string{{strings.TrimPrefix(m[1], "https://")}}
 	}
 }

@@ -23,6 +23,8 @@ import (
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/internal/model/rollout"
+	model "github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -59,6 +61,7 @@ var AddonDefaults = &checks.Check{
 			{name: "kube-proxy", app: "kube-proxy", kind: "DaemonSet", serves: condition.ServicesFail, program: condition.KubeProxy, builtIn: builtIn.Proxy},
 		} {
 			a.p, a.have, a.graph = p, have, graph.Objects{Addons: have, HasNodes: nodes.Count > 0}
+			a.history, _ = checks.One(p, healthy.Since)
 			a.kubeadm = byKubeadm && (a.name != "coredns" || kind.Distribution != cluster.Kubespray) // it installs its own
 			a.compare()
 		}
@@ -77,8 +80,11 @@ type addon struct {
 	p       *checks.Pass
 	have    defaults.Objects
 	graph   graph.Objects
+	history healthy.History
 	kubeadm bool
 	found   []*difference
+	// hasChangedOptions is set if a plugin that DNS depends on has other options than in the last healthy run.
+	hasChangedOptions bool
 }
 
 func (a *addon) compare() {
@@ -123,6 +129,7 @@ func (a *addon) compare() {
 	if slices.ContainsFunc(active, a.mountsConfig) && a.kubeadm {
 		a.config()
 	}
+	a.markCandidates()
 	for _, d := range a.found {
 		d.report(a.p)
 	}
@@ -234,7 +241,8 @@ func (a *addon) references(w graph.Workload) {
 			continue
 		}
 		var d *difference
-		if name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w)) {
+		hasOwnObject := name != a.name && a.have.Get(defaults.InSystem(kind, a.name)) != nil && (kind != "ConfigMap" || !a.mountsConfig(w))
+		if hasOwnObject && !rollout.IsRolledOut(a.have.Get(w.Ref)) { // else the reference has worked, and the object was deleted
 			d = a.differs(w.Ref, r.Field, "refers to %s %s, which does not exist", kind, name).withValues(a.name, name)
 			d.reason = kind + " " + a.name + " exists"
 			d.repair = d.edited("make "+w.Ref.String()+" refer to "+kind+" "+a.name, change(edit.Set, podSpec+r.Path, a.name))
@@ -266,6 +274,9 @@ func (a *addon) settings(w graph.Workload) {
 		}
 		d := a.differs(w.Ref, field, "has %s %s%s", field, asJSON(have), a.whereas(asJSON(want))).withValues(asJSON(want), asJSON(have))
 		d.Needed = field == "hostNetwork" && a.name == "kube-proxy"
+		if rollout.IsRolledOut(a.have.Get(w.Ref)) {
+			d.Edit = model.Custom
+		}
 		d.repair = d.edited("set "+field+" back to kubeadm's default", change(edit.Set, podSpec+field, want))
 	}
 	good := defaults.KubeProxyPod()
@@ -282,6 +293,9 @@ func (a *addon) settings(w graph.Workload) {
 	if !slices.ContainsFunc(w.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" || t.Key == tolerated.Key }) {
 		d := a.differs(w.Ref, "tolerations", "lacks the toleration %s, which kubeadm's default has", asJSON(tolerated)).withValues(asJSON(tolerated), "")
 		d.Needed = false
+		if rollout.IsRolledOut(a.have.Get(w.Ref)) {
+			d.Edit = model.Custom
+		}
 		d.repair = d.edited("add the toleration of kubeadm's default to "+w.Ref.String(), change(edit.Append, podSpec+"tolerations", tolerated))
 	}
 }

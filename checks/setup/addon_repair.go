@@ -1,12 +1,9 @@
 package setup
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/checks"
@@ -17,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/rollout"
 	model "github.com/ktriage/ktriage/internal/model/setup"
@@ -31,14 +29,16 @@ type fileFix struct {
 	change edit.Change
 	title  string
 	isTypo bool // so nobody made the change on purpose
+	// isRecorded is set if the value is that of the last healthy run, and not kubeadm's default.
+	isRecorded bool
 }
 
 // repairFiles gives each difference in the ConfigMap its repair. That also corrects the other differences with which the
 // add-on cannot work, or its pods would fail again after the restart. It keeps every other line.
-func (a *addon) repairFiles(all []*difference) {
+func (a *addon) repairFiles(all []*difference, files map[string]string) {
 	for _, d := range all {
 		if d.fix == (fileFix{}) {
-			d.repair = a.replaceFile(d)
+			d.repair = a.repairWholeFile(d, files[d.File])
 			continue
 		}
 		changes, titles, onlyTypos := []edit.Change{d.fix.change}, []string{d.fix.title}, d.fix.isTypo
@@ -49,27 +49,69 @@ func (a *addon) repairFiles(all []*difference) {
 			}
 		}
 		title := "in " + d.File + " of " + d.ref.String() + ", " + phrase.And(titles)
-		if !onlyTypos {
-			title += ", as in " + kubeadmDefault
+		source := kubeadmDefault
+		if d.fix.isRecorded {
+			source = healthy.Source
 		}
-		if d.repair = a.editedAndRestarted(d, title, changes...); onlyTypos {
+		if !onlyTypos {
+			title += ", as in " + source
+		}
+		d.repair = a.editedAndRestarted(d, title, changes...)
+		d.ownEdit().Revert.Source = source
+		if onlyTypos {
 			d.repair[0].Unless, d.repair[0].Cost.Confined = "", true
 		}
 	}
 }
 
-// replaceFile is the repair for a file in which ktriage cannot point to a setting.
+// repairWholeFile is the repair for a file in which ktriage cannot point to a line. The default replaces it only if the file has
+// no setting to lose.
+func (a *addon) repairWholeFile(d *difference, text string) []checks.Remedy {
+	isEmpty := strings.TrimSpace(text) == ""
+	if isEmpty || (d.field == "Corefile" && hasOnlyLinesOf(text, a.defaultCorefile())) {
+		return a.replaceFile(d)
+	}
+	return a.correctByHand(d)
+}
+
+// hasOnlyLinesOf reports whether another Corefile has each line of a text, apart from braces and indentation.
+func hasOnlyLinesOf(text, other string) bool {
+	const layout = " \t\r\n{}"
+	known := map[string]bool{"": true}
+	for line := range strings.Lines(other) {
+		known[strings.Trim(line, layout)] = true
+	}
+	for line := range strings.Lines(text) {
+		if !known[strings.Trim(line, layout)] {
+			return false
+		}
+	}
+	return true
+}
+
+// correctByHand opens the add-on's ConfigMap in an editor.
+func (a *addon) correctByHand(d *difference) []checks.Remedy {
+	return a.thenRestart(checks.Remedy{
+		Title:   "correct the mistake in " + d.ref.String() + ", and keep its other settings",
+		Command: "kubectl -n kube-system edit configmap " + a.name, Risk: checks.Disruptive, Unless: onPurpose,
+	})
+}
+
+func (a *addon) thenRestart(repair ...checks.Remedy) []checks.Remedy {
+	if w := defaults.InSystem(a.kind, a.name); a.have.Get(w) != nil {
+		repair = append(repair, restart(w, "restart the "+a.name+" pods, so that they load the file"))
+	}
+	return repair
+}
+
+// replaceFile gives a file its default content.
 func (a *addon) replaceFile(d *difference) []checks.Remedy {
 	if corefile := a.defaultCorefile(); corefile != "" {
 		repair := a.editedAndRestarted(d, "replace the Corefile with "+kubeadmDefault, change(edit.Set, "data.Corefile", corefile))
 		repair[0].Cost = effect.Cost{GivesUp: "any customization of the Corefile", Undo: effect.Journal}
 		return repair
 	}
-	repair := a.reinstall(false)
-	if w := defaults.InSystem(a.kind, a.name); a.have.Get(w) != nil {
-		repair = append(repair, restart(w, "restart the "+a.name+" pods, so that they load the file"))
-	}
-	return repair
+	return a.thenRestart(a.reinstall(false)...)
 }
 
 // upgradesAddons is the minor version from which kubeadm upgrade node has the phase addon.
@@ -139,7 +181,9 @@ func (a *addon) recreate(d *difference) []checks.Remedy {
 		repair[0].Cost.GivesUp = "any customization of the deleted Corefile, of which running pods may have the last copy"
 		return repair
 	case d.ref == defaults.InSystem("Service", "kube-dns") && service != "":
-		return d.reverted(kubeadmDefault, title, create(service))
+		repair := d.reverted(kubeadmDefault, title, create(service))
+		repair[0].Cost.GivesUp = "any customization of the deleted Service"
+		return repair
 	}
 	return nil
 }
@@ -149,9 +193,9 @@ func (a *addon) recreate(d *difference) []checks.Remedy {
 func (a *addon) stalledEdit(w graph.Workload) {
 	o := a.have.Get(w.Ref)
 	last := lastEdit(o)
-	isKnown := slices.ContainsFunc(a.found, func(d *difference) bool { return d.ref == w.Ref })
-	isEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last)
-	if isKnown || !isEdit || clock.Server(a.p).Sub(last.Time.Time) > recentEdit || !isRollingOut(o) {
+	isExplained := slices.ContainsFunc(a.found, func(d *difference) bool { return d.Needed })
+	isRecentEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last) && clock.Server(a.p).Sub(last.Time.Time) <= recentEdit
+	if isExplained || w.Idle || !isRecentEdit || !rollout.IsEditStalled(o) || rollout.IsConfiguredAfterEdit(o, a.have.Get) {
 		return
 	}
 	d := a.differs(w.Ref, "", "was edited, and its rollout has not completed since")
@@ -159,24 +203,11 @@ func (a *addon) stalledEdit(w graph.Workload) {
 	for _, c := range slices.Concat(w.Spec.InitContainers, w.Spec.Containers) {
 		d.Words = append(d.Words, []string{c.Image})
 	}
-	before := last.Time.Add(-time.Second).UTC().Format(time.RFC3339)
-	title := fmt.Sprintf("restore the pod template of %s from its previous revision", w.Ref)
-	d.repair = d.reverted("the previous revision", title, edit.Change{Op: edit.RestoreTemplate, Name: before})
+	d.repair = d.fromRevisions(edit.PodTemplate)
 }
 
 // lastEdit returns the last write to a workload. A restart does not count, because it only shows a fault that is elsewhere.
 func lastEdit(o objects.Object) metav1.ManagedFieldsEntry {
 	isRestart := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == kube.RestartManager }
 	return newestWrite(o, slices.DeleteFunc(slices.Clone(o.GetManagedFields()), isRestart))
-}
-
-func isRollingOut(o objects.Object) bool {
-	if ds, ok := o.(*appsv1.DaemonSet); ok {
-		s := ds.Status
-		noNewPodIsReady := s.NumberReady+s.UpdatedNumberScheduled <= s.DesiredNumberScheduled
-		return s.UpdatedNumberScheduled > 0 && noNewPodIsReady
-	}
-	exceededDeadline := func(c appsv1.DeploymentCondition) bool { return c.Reason == "ProgressDeadlineExceeded" }
-	d, ok := o.(*appsv1.Deployment)
-	return ok && (rollout.IsUnfinished(d) || slices.ContainsFunc(d.Status.Conditions, exceededDeadline))
 }

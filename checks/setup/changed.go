@@ -65,7 +65,7 @@ func changed(p *checks.Pass) {
 		rest = rest[n:]
 	}
 	for _, all := range others {
-		if c := all[0]; found < mostChanged && slices.Contains(tracedKinds, c.Kind) && h.Revert(c.Kind, c.Name) != nil {
+		if c := all[0]; found < mostChanged && slices.Contains(tracedKinds, c.Kind) && len(h.Reverts(c.Kind, c.Name)) > 0 {
 			reportChanges(p, h, all)
 			found++
 		}
@@ -86,7 +86,8 @@ func routine(c healthy.Change) bool {
 
 // reportChanges reports those of one object.
 func reportChanges(p *checks.Pass, h healthy.History, all []healthy.Change) {
-	c := all[0]
+	suspected := slices.DeleteFunc(slices.Clone(all), h.IsKept)
+	c := slices.Concat(suspected, all)[0]
 	s := model.Suspect{Setting: c.Subject(), Object: c.Subject(), At: c.At, Healthy: c.After, Recalled: true, Serves: model.ObjectServes(c.Kind, c.Name)}
 	s.Old, s.New, s.Source, s.Writer = c.Old, c.New, healthy.Source, c.By
 	get := "get " + strings.ToLower(c.Kind)
@@ -106,15 +107,24 @@ func reportChanges(p *checks.Pass, h healthy.History, all []healthy.Change) {
 	case healthy.Edited:
 		s.Edit = model.Touched
 	}
-	if r, ok := fromRecord(h, objects.Ref{Kind: c.Kind, Namespace: object.Namespace, Name: object.Name}); ok {
-		undo = r
+	if len(suspected) == 0 { // a revision that rolled out is blamed only if an error names its image
+		s.Edit = model.Custom
+		for _, change := range all {
+			if image := change.NewImage(); image != "" {
+				s.Words = append(s.Words, []string{image})
+			}
+		}
+	}
+	repairs := fromRecord(h, objects.Ref{Kind: c.Kind, Namespace: object.Namespace, Name: object.Name})
+	if len(repairs) == 0 {
+		repairs = []checks.Remedy{undo}
 	}
 	t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(c.Kind) + "/" + strings.TrimPrefix(c.Name, "kube-system/")}
 	v := p.Info(t, "%s", describeChange(c)).SaidOf(object)
 	if len(all) > 1 {
 		v.Note(checks.NoteDetail, "%s changed", checks.Count(len(all)-1, "more field"))
 	}
-	s.Mark(v).Note(checks.NoteTime, "the change was made %s", c.When()).OnlyRemedy(look, undo)
+	s.Mark(v).Note(checks.NoteTime, "the change was made %s", c.When()).OnlyRemedy(look).OnlyRemedy(repairs...)
 }
 
 // describeChange continues the name of the changed object.
@@ -136,7 +146,7 @@ func (d *difference) recordedIn(h healthy.History) *healthy.Part {
 	if h.Record == nil {
 		return nil
 	}
-	part := h.Record.Setup.Find(d.ref.Kind, strings.TrimPrefix(d.ref.Namespace+"/"+d.ref.Name, "/"), "")
+	part := h.Record.Setup.Find(d.ref.Kind, recordedName(d.ref), "")
 	if part == nil || part.Customized[d.Setting] != d.Content {
 		return nil
 	}

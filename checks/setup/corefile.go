@@ -46,12 +46,15 @@ func (f file) corefile() {
 	}
 	if _, port, _ := strings.Cut(c.Root.Name, ".:"); port != "" && port != "53" {
 		d := f.differs("port", "serves %s%s", c.Root.Name, f.whereas(".:53")).withValues(".:53", c.Root.Name)
-		d.Needed, d.fix = false, fileFix{edit.Change{Op: edit.SetRootZone, Name: ".:53"}, "serve the root zone on port 53", false}
+		d.Needed, d.fix = false, fileFix{change: edit.Change{Op: edit.SetRootZone, Name: ".:53"}, title: "serve the root zone on port 53"}
 	}
 	defaults := defaultPlugins(f.stored.Networking.DNSDomain)
 	var seen []string
 	for _, want := range defaults {
 		f.comparePlugin(c, want, defaults)
+		if !want.minor && f.hasOtherOptions(c, want.name) {
+			f.hasChangedOptions = true
+		}
 		seen = append(seen, want.name)
 	}
 	for _, p := range c.Plugins {
@@ -63,9 +66,12 @@ func (f file) corefile() {
 		d := f.differs(p.Name, "has the plugin %q, which kubeadm's default lacks", line)
 		d.New, d.block = line, c.Options(p)
 		d.Needed, d.Words = false, [][]string{{"plugin/" + p.Name}, {"Unknown directive", p.Name}}
-		d.fix = fileFix{edit.Change{Op: edit.RemovePlugin, Name: p.Name}, fmt.Sprintf("remove the plugin %q", p.Name), false}
+		d.fix = fileFix{change: edit.Change{Op: edit.RemovePlugin, Name: p.Name}, title: fmt.Sprintf("remove the plugin %q", p.Name)}
 		if meant := intendedPlugin(c.Plugins, p.Name, defaults); meant != "" {
 			d.fix = respell(p.Name, meant)
+		}
+		if fix, ok := f.pluginAsRecorded(c, p.Name); ok {
+			d.fix = fix
 		}
 	}
 	for _, block := range c.Others {
@@ -86,7 +92,7 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 	case !exists:
 		d = f.differs(want.name, "lacks the plugin %q, which kubeadm's default has", good).withValues(good, "")
 		d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
-		d.fix = fileFix{edit.Change{Op: edit.AddPlugin, Name: good + want.block}, fmt.Sprintf("add the plugin %q", good), false}
+		d.fix = fileFix{change: edit.Change{Op: edit.AddPlugin, Name: good + want.block}, title: fmt.Sprintf("add the plugin %q", good)}
 		if i := slices.IndexFunc(c.Plugins, func(p addonfile.Directive) bool { return intendedPlugin(c.Plugins, p.Name, all) == want.name }); i >= 0 {
 			d.fix = respell(c.Plugins[i].Name, want.name)
 		}
@@ -94,9 +100,12 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 		d = f.differs(want.name, "has %q%s", strings.TrimSpace(p.Name+" "+p.Args), f.whereas(fmt.Sprintf("%q", good))).withValues(want.args, p.Args)
 		d.block = c.Options(p)
 		d.Needed = want.name == "kubernetes" && p.Args != "" && !slices.Contains(strings.Fields(p.Args), domain)
-		d.fix = fileFix{edit.Change{Op: edit.SetPlugin, Name: want.name, Value: want.args}, fmt.Sprintf("restore the line %q", good), false}
+		d.fix = fileFix{change: edit.Change{Op: edit.SetPlugin, Name: want.name, Value: want.args}, title: fmt.Sprintf("restore the line %q", good)}
 	default:
 		return
+	}
+	if fix, ok := f.pluginAsRecorded(c, want.name); ok && !d.fix.isTypo {
+		d.fix = fix
 	}
 	if d.Words = [][]string{{"plugin/" + want.name}}; want.name == "forward" {
 		d.Words = append(d.Words, []string{"plugin/loop"})
@@ -107,8 +116,36 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 	}
 }
 
+// pluginAsRecorded returns the fix that gives a plugin its line of the last healthy run. That is the zero fix if the line is
+// the same. It returns false if the record has no such plugin.
+func (f file) pluginAsRecorded(present addonfile.Corefile, name string) (fileFix, bool) {
+	recorded, _ := addonfile.ParseCorefile(f.recorded) // it has no plugins if the text is unknown
+	was, isRecorded := recorded.Plugin(name)
+	if !isRecorded {
+		return fileFix{}, false
+	}
+	line := strings.TrimSpace(name + " " + was.Args)
+	switch is, exists := present.Plugin(name); {
+	case !exists:
+		lines := strings.TrimSpace(strings.Join(recorded.Lines[was.From:was.To], ""))
+		return fileFix{change: edit.Change{Op: edit.AddPlugin, Name: lines}, title: fmt.Sprintf("add the plugin %q", line), isRecorded: true}, true
+	case is.Args != was.Args:
+		change := edit.Change{Op: edit.SetPlugin, Name: name, Value: was.Args}
+		return fileFix{change: change, title: fmt.Sprintf("restore the line %q", line), isRecorded: true}, true
+	}
+	return fileFix{}, true
+}
+
+// hasOtherOptions reports whether a plugin's block differs from that of the last healthy run.
+func (f file) hasOtherOptions(present addonfile.Corefile, name string) bool {
+	recorded, _ := addonfile.ParseCorefile(f.recorded) // it has no plugins if the text is unknown
+	was, isRecorded := recorded.Plugin(name)
+	is, exists := present.Plugin(name)
+	return isRecorded && exists && !slices.Equal(strings.Fields(recorded.Options(was)), strings.Fields(present.Options(is)))
+}
+
 func respell(typo, plugin string) fileFix {
-	return fileFix{edit.Change{Op: edit.RenamePlugin, Name: typo, Value: plugin}, fmt.Sprintf("correct %q to %q", typo, plugin), true}
+	return fileFix{change: edit.Change{Op: edit.RenamePlugin, Name: typo, Value: plugin}, title: fmt.Sprintf("correct %q to %q", typo, plugin), isTypo: true}
 }
 
 // intendedPlugin returns the plugin that a name is a misspelling or the predecessor of, or "". A default plugin counts only if the

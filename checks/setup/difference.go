@@ -34,18 +34,25 @@ type difference struct {
 	program condition.Program
 	repair  []checks.Remedy
 	fix     fileFix // for a difference in a file
+	// isUnresolved is set if it names an address that no part of the cluster is known to have.
+	isUnresolved bool
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
 	dangling bool
 }
 
-// report needs cluster.Clock and healthy.Since.
-func (d difference) report(p *checks.Pass) {
+// identify sets the words by which a record knows the difference.
+func (d *difference) identify() {
 	d.Setting, d.Object = strings.TrimSpace(d.ref.String()+" "+d.field), d.ref.String()
-	var when string
 	// Stored records have these words. With others, a customization would look new until the next healthy run.
 	stored := strings.Replace(cmp.Or(d.stored, d.text), insteadOfDefault, ", and kubeadm's default has ", 1)
 	content := strings.TrimSuffix(stored+"; "+d.reason, "; ") + " " + d.block
 	d.Content = healthy.Value("content", strings.Join(strings.Fields(content), " "))
+}
+
+// report needs cluster.Clock and healthy.Since.
+func (d difference) report(p *checks.Pass) {
+	d.identify()
+	var when string
 	history, _ := checks.One(p, healthy.Since)
 	recorded := d.recordedIn(history)
 	if e := d.lastWrite(); byInstaller(e) {
@@ -75,14 +82,8 @@ func (d difference) report(p *checks.Pass) {
 	v := p.Judge(t, status, "%s", collectors.Quotation(d.text)).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
-	// The record knows the cluster's own settings, which may be others than the defaults.
-	if r, ok := fromRecord(history, d.ref); ok && recorded == nil && !edit.RevertOf(r.Action).IsUnsafe() {
-		r.Cost.Confined = d.Needed
-		if d.hasSmallerRepair(history) {
-			d.repair = append(d.repair, r)
-		} else {
-			d.repair = slices.Concat([]checks.Remedy{r}, d.repair)
-		}
+	if recorded == nil {
+		d.repair = slices.Concat(d.recordedRepairs(history), d.repair)
 	}
 	for i, r := range d.repair {
 		if d.object == nil && r.Unless == onPurpose {
@@ -92,13 +93,39 @@ func (d difference) report(p *checks.Pass) {
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
 }
 
-// hasSmallerRepair reports whether the difference's own repair changes one setting, while the record would take back several.
-func (d difference) hasSmallerRepair(h healthy.History) bool {
-	if d.field == "replicas" { // the record restores only their number
-		return false
+// recordedRepairs returns the repairs that come before the difference's own, because the cluster's settings may be others
+// than the defaults. A repair that changes only the setting at fault needs none, unless the setting had another value before.
+func (d difference) recordedRepairs(h healthy.History) (repairs []checks.Remedy) {
+	own := d.ownEdit()
+	editsOneSetting := own != nil && d.object != nil && d.field != "replicas" && (d.File == "" || d.fix != fileFix{})
+	if !editsOneSetting {
+		for _, r := range fromRecord(h, d.ref) {
+			if !edit.RevertOf(r.Action).IsUnsafe() {
+				r.Cost.Confined = d.Needed
+				repairs = append(repairs, r)
+			}
+		}
+		return repairs
 	}
-	editsOneSetting := d.field != "" && len(d.repair) > 0 && d.repair[0].Action != nil && d.repair[0].Cost.GivesUp == ""
-	return editsOneSetting && !h.IsOneEdit(d.ref.Kind, strings.TrimPrefix(d.ref.Namespace+"/"+d.ref.Name, "/"))
+	if c := own.Changes[0]; c.Op == edit.Set && h.HasEarlierValue(d.ref.Kind, recordedName(d.ref), c.Name) {
+		repairs = d.fromRevisions(c.Name)
+		edit.RevertOf(repairs[0].Action).Candidate = own.Revert.Candidate
+	}
+	return repairs
+}
+
+// ownEdit returns the edit of the difference's first repair, or nil.
+func (d difference) ownEdit() *edit.Object {
+	if len(d.repair) == 0 {
+		return nil
+	}
+	o, _ := d.repair[0].Action.(*edit.Object)
+	return o
+}
+
+// fromRevisions is the repair that takes a workload's pod template, or a field of it, from the revision history.
+func (d difference) fromRevisions(path string) []checks.Remedy {
+	return d.reverted("the previous revision", restoreTemplateTitle(d.ref, path), edit.Change{Op: edit.RestoreTemplate, Name: path})
 }
 
 // withValues records the good value and the present one.

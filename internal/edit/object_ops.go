@@ -4,13 +4,17 @@ package edit
 const (
 	// Create creates the object. Name is its manifest, as JSON.
 	Create Op = "create"
-	// RestoreTemplate gives a Deployment or DaemonSet the pod template that it had at a time. Name is that time, in RFC 3339.
-	// The template comes from the workload's ReplicaSets or ControllerRevisions.
+	// RestoreTemplate takes a value from the ReplicaSets or ControllerRevisions of a Deployment or DaemonSet. If Name is
+	// [PodTemplate], that is the template of the previous revision. If Name is the path of a field in the template, it is
+	// the last other value that the field had.
 	RestoreTemplate Op = "restore-template"
 	// Restart also restarts a workload in the object's namespace, so that its pods read the change. Name is such as
 	// deployment/coredns. It must be the last change.
 	Restart Op = "restart"
 )
+
+// PodTemplate is the path of a workload's pod template.
+const PodTemplate = "spec.template"
 
 // Changes to a file in a ConfigMap. They keep the rest of the file, which a diagnosis may have seen only in part.
 // The plugins are those in the Corefile's server block for the root zone.

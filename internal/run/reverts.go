@@ -73,7 +73,7 @@ func revertsOf(result, own Result, doc report.Run, stored textStore) (all []Reve
 	}
 	for _, f := range slices.Concat(result.Findings, result.Dropped) {
 		for _, remedy := range f.Remedies {
-			add(remedy, cmp.Or(remedy.On, f.Target.Node), f.Sentence())
+			add(remedy, cmp.Or(remedy.On, f.Target.Node), describeRevert(remedy, f))
 		}
 	}
 	nodes := filecopy.Read(result.Viewpoints())
@@ -87,6 +87,14 @@ func revertsOf(result, own Result, doc report.Run, stored textStore) (all []Reve
 		add(remedy, x.Node, x.String())
 	}
 	return all
+}
+
+// describeRevert says what a remedy takes back. One finding can have a revert for each of an object's differences.
+func describeRevert(remedy checks.Remedy, f checks.Finding) string {
+	if r := edit.RevertOf(remedy.Action); r != nil && r.Candidate != nil && !r.Candidate.IsUnrivaled {
+		return f.Subject.String() + ": " + r.Candidate.Summary
+	}
+	return f.Sentence()
 }
 
 func revertIn(remedy checks.Remedy) (r Revert, ok bool) {

@@ -38,7 +38,13 @@ var heldByRule = []condition.Kind{
 // WithObjectReverted puts first the step that takes back the change of an object which the problem was traced to, if that was
 // made just before the problem began. The other repairs adapt a workload or a client to the change, or bypass the object.
 func (x Situation) WithObjectReverted(steps []advice.Step, origins []origin.Origin, status checks.Status) []advice.Step {
+	if revert, ok := x.provenRevertOfSubject(); ok && !advice.StartsWithCommand(steps) {
+		return withFirst(revert, steps)
+	}
 	for _, o := range origins {
+		if x.isBystander(o) {
+			continue
+		}
 		if r, ok := x.undoOf(o, steps, status); ok {
 			if undo, ok := x.Step(r); ok {
 				return x.withBypassFirst(withFirst(undo, steps))
@@ -50,6 +56,35 @@ func (x Situation) WithObjectReverted(steps []advice.Step, origins []origin.Orig
 		}
 	}
 	return x.withBypassFirst(steps)
+}
+
+// provenRevertOfSubject returns, if the finding is about a change of an object, the revert of that object which evidence
+// supports. It can be another finding's, because the diagnosis blames one of an object's differences even without evidence.
+func (x Situation) provenRevertOfSubject() (advice.Step, bool) {
+	if x.Finding.Observation.Kind != condition.ConfigChanged {
+		return advice.Step{}, false
+	}
+	for _, f := range x.Findings {
+		for _, r := range f.Remedies {
+			o := objectRevertOf(r)
+			if o == nil || !isEditOf(o, x.Finding.Subject) || !x.isProven(o, f.Remedies) {
+				continue
+			}
+			if step, ok := x.Step(r); ok && step.CanBePasted() {
+				return step, true
+			}
+		}
+	}
+	return advice.Step{}, false
+}
+
+// isBystander reports whether an origin is another webhook configuration than the one that the finding is about.
+// Those of one product fail together, and the repair belongs to the one that the cause names.
+func (x Situation) isBystander(o origin.Origin) bool {
+	subject := x.Finding.Subject
+	isWebhooks := func(kind string) bool { return strings.HasSuffix(kind, "WebhookConfiguration") }
+	isSubject := o.Kind == string(subject.Kind) && o.Name == subject.Name
+	return isWebhooks(o.Kind) && isWebhooks(string(subject.Kind)) && !isSubject
 }
 
 // withFirst puts a step before the others, and removes its other occurrences.
@@ -85,7 +120,7 @@ func (x Situation) withBypassFirst(steps []advice.Step) []advice.Step {
 }
 
 // bypassOf returns the edit that lets requests pass an object. For a webhook, that is the one that a check offers if its calls
-// fail: failurePolicy does nothing about a webhook that denies a request.
+// fail or hang: neither failurePolicy nor a timeout does anything about a webhook that denies a request.
 func (x Situation) bypassOf(o *edit.Object) (checks.Remedy, bool) {
 	if o.Resource == strings.ToLower(policyBinding) {
 		warn := edit.Change{Op: edit.Set, Name: "spec.validationActions", Value: `["Warn","Audit"]`}
@@ -95,12 +130,15 @@ func (x Situation) bypassOf(o *edit.Object) (checks.Remedy, bool) {
 			Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the policy's protection, until you correct the policy and undo this"},
 		}, true
 	}
-	failsOpen := func(c edit.Change) bool { return strings.HasSuffix(c.Name, ".failurePolicy") && c.Value == "Ignore" }
+	narrows := func(c edit.Change) bool {
+		failsOpen := strings.HasSuffix(c.Name, ".failurePolicy") && c.Value == "Ignore"
+		return failsOpen || strings.HasSuffix(c.Name, ".timeoutSeconds")
+	}
 	for _, f := range x.Findings {
 		for _, r := range f.Remedies {
 			other, isObject := r.Action.(*edit.Object)
 			isSameObject := isObject && strings.EqualFold(other.Resource, o.Resource) && other.Name == o.Name
-			if isSameObject && f.Status.Bad() && slices.ContainsFunc(other.Changes, failsOpen) {
+			if isSameObject && f.Status.Bad() && slices.ContainsFunc(other.Changes, narrows) {
 				return r, true
 			}
 		}
@@ -117,8 +155,8 @@ func (x Situation) undoOf(o origin.Origin, steps []advice.Step, status checks.St
 	resource := strings.ToLower(o.Kind)
 	hasRepair := slices.ContainsFunc(steps, func(s advice.Step) bool { return repairs(s, resource) })
 	if r, revert := x.recordedRevert(o); revert != nil {
-		// A repair that keeps a new object loses less than its deletion. That of a node was tried on the model of the scheduler.
-		isLastResort := revert.Changes[0].Op == edit.Delete || o.Kind == "Node"
+		// A repair that keeps a new object or webhook loses less than its deletion. That of a node was tried on the model of the scheduler.
+		isLastResort := revert.Changes[0].Op == edit.Delete || r.Cost.GivesUp != "" || o.Kind == "Node"
 		return r, !hasRepair || !isLastResort
 	}
 	object := condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}
@@ -150,14 +188,15 @@ func (x Situation) undoOf(o origin.Origin, steps []advice.Step, status checks.St
 	return r, true
 }
 
-// recordedRevert returns the remedy that makes an object as it was in the last healthy run, and its edit. The edit is nil if
-// no finding has such a remedy.
+// recordedRevert returns the remedy that takes back the change of an object since the last healthy run which evidence
+// ties to a failure, and its edit. The edit is nil if no finding has such a remedy.
 func (x Situation) recordedRevert(of origin.Origin) (checks.Remedy, *edit.Object) {
+	object := condition.Ref{Kind: condition.RefKind(of.Kind), Namespace: of.Namespace, Name: of.Name}
 	for _, f := range x.Findings {
 		for _, r := range f.Remedies {
 			o, isObject := r.Action.(*edit.Object)
 			isRecorded := isObject && o.Revert != nil && !o.Revert.IsUnsafe() && o.Revert.Source == healthy.Source
-			if isRecorded && o.Resource == strings.ToLower(of.Kind) && o.Namespace == of.Namespace && o.Name == of.Name {
+			if isRecorded && isEditOf(o, object) && x.isProven(o, f.Remedies) {
 				return r, o
 			}
 		}

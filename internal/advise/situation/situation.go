@@ -100,7 +100,7 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []reco
 	var withheld []withheldStep
 	begun := false // the repair that a remedy with Then completes was offered
 	start := 0     // its index, unless an earlier step has its command
-	for _, r := range rs {
+	for _, r := range x.withoutUnprovenReverts(rs) {
 		holds, sure := known[r.When]
 		if sure {
 			r.When = ""

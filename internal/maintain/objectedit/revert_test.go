@@ -46,7 +46,7 @@ func TestRefusedRevertsChangeNothing(t *testing.T) {
 	s.want(s.revert("configmap", "settings", edit.Change{Op: edit.Set, Name: "data.mode", Value: "redacted-password"}), "was redacted")
 	s.want(s.revert("configmap", "settings", edit.Change{Op: edit.Set, Name: "data.mode", Value: "old"}), "would change nothing")
 	s.want(s.revert("configmap", "settings", edit.Change{Op: edit.Set, Name: "data.mode", Value: "new"}, edit.Change{Op: edit.Restart, Name: "deployment/gone"}), "does not exist")
-	s.want(s.revert("deployment", "web", edit.Change{Op: edit.RestoreTemplate, Name: "2026-01-01T00:00:00Z"}), "has no pod template from before")
+	s.want(s.revert("deployment", "web", edit.Change{Op: edit.RestoreTemplate, Name: edit.PodTemplate}), "has no earlier spec.template")
 	_, err := s.cluster.Plan(t.Context(), &edit.Object{Resource: "configmap", Name: "settings", Revert: &edit.Revert{Unsafe: "back it up first"}})
 	s.want(err, "back it up first")
 	if s.version != version {
@@ -54,7 +54,7 @@ func TestRefusedRevertsChangeNothing(t *testing.T) {
 	}
 }
 
-func TestATemplateComesFromTheRevisionOfThatTime(t *testing.T) {
+func TestATemplateOrOneOfItsFieldsComesFromTheRevisionHistory(t *testing.T) {
 	for _, tt := range []struct{ resource, at, history, format string }{
 		{"deployment", web, "replicasets", "annotations: {deployment.kubernetes.io/revision: '%d'}}, spec: {template: {metadata: {labels: {pod-template-hash: a}}, image: %s, port: 8080}}}"},
 		{"daemonset", "/apis/apps/v1/namespaces/shop/daemonsets/web", "controllerrevisions", "}, revision: %d, data: {spec: {template: {$patch: replace, image: %s, port: 8080}}}}"},
@@ -64,21 +64,25 @@ func TestATemplateComesFromTheRevisionOfThatTime(t *testing.T) {
 			s.put(tt.at, parse(t, "{apiVersion: apps/v1, kind: DaemonSet, spec: {selector: {}, template: {image: old}}}"))
 		}
 		own := string(meta(s.objects[tt.at]).GetUID())
-		for i, r := range []struct{ image, day, owner string }{{"first", "01", own}, {"good", "02", own}, {"foreign", "02", "other"}, {"broken", "04", own}, {"old", "05", own}} {
+		for i, r := range []struct{ image, day, owner string }{{"first", "02", own}, {"good", "01", own}, {"foreign", "03", "other"}, {"old", "05", own}} {
 			head := "{metadata: {creationTimestamp: '2026-01-" + r.day + "T00:00:00Z', ownerReferences: [{controller: true, uid: " + r.owner + "}], "
 			s.put("/apis/apps/v1/namespaces/shop/"+tt.history+"/"+r.image, parse(t, head+fmt.Sprintf(tt.format, i+9, r.image)))
 		}
 		s.stored = func(document) { s.pod("new", "True") }
-		s.want(s.revert(tt.resource, "web", edit.Change{Op: edit.RestoreTemplate, Name: "2026-01-03T00:00:00Z"}), "")
+		s.want(s.revert(tt.resource, "web", edit.Change{Op: edit.RestoreTemplate, Name: edit.PodTemplate}), "")
 		for field, want := range map[string]any{"image": "good", "port": int64(8080), "$patch": nil, "metadata.labels.pod-template-hash": nil} {
 			s.wantField(tt.at, "spec.template."+field, want)
 		}
 		s.want(s.undo(), "")
 		s.wantField(tt.at, "spec.template.image", "old")
 
-		head := "{metadata: {creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences: [{controller: true, uid: " + own + "}], "
-		s.put("/apis/apps/v1/namespaces/shop/"+tt.history+"/first", parse(t, head+fmt.Sprintf(tt.format, 20, "first")))
-		s.want(s.revert(tt.resource, "web", edit.Change{Op: edit.RestoreTemplate, Name: "2026-01-03T00:00:00Z"}), "has been rolled back")
+		// A restart makes one more revision with the same image.
+		head := "{metadata: {ownerReferences: [{controller: true, uid: " + own + "}], "
+		s.put("/apis/apps/v1/namespaces/shop/"+tt.history+"/restarted", parse(t, head+fmt.Sprintf(tt.format, 20, "old")))
+		s.stored = func(document) { s.pod("newer", "True") }
+		s.want(s.revert(tt.resource, "web", edit.Change{Op: edit.RestoreTemplate, Name: "spec.template.image"}), "")
+		s.wantField(tt.at, "spec.template.image", "good")
+		s.wantField(tt.at, "spec.template.port", nil)
 	}
 }
 

@@ -67,7 +67,7 @@ func (r *Record) Compare(later Setup) (out []Change) {
 		if c.Action == Created && !p.Changed.IsZero() && p.Changed.Before(c.After.Add(-Probation)) {
 			c.After = p.Changed // healthy runs have left it out as unproven
 		}
-		if c.Action != Deleted && c.Setting != allocatablePods && p.Changed.After(c.After.Add(-Probation)) { // a status write is not dated
+		if c.isOfLastWrite(old, p) && p.Changed.After(c.After.Add(-Probation)) {
 			c.At, c.By = p.Changed, p.By
 		}
 		c.Summary = c.describe()
@@ -89,6 +89,15 @@ func (r *Record) Compare(later Setup) (out []Change) {
 		}
 	}
 	return withoutExplainedEdits(out)
+}
+
+// isOfLastWrite reports whether the time and the writer of a part can be those of a change. They leave out a write of
+// the status, and one of the scale subresource, which only raises the generation.
+func (c Change) isOfLastWrite(old, now *Part) bool {
+	if c.Setting == replicas {
+		return countEdits(old, now) == 1 && now.Changed.After(old.Changed)
+	}
+	return c.Action != Deleted && c.Setting != allocatablePods
 }
 
 // datedByFile names, for the aspects that are read only from one file, that file. Their time is its mtime, which

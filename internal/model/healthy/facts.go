@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/defaults"
+	"github.com/ktriage/ktriage/internal/model/rollout"
 )
 
 // URL is where a source has the record that a run was given. Captures keep the reply.
@@ -53,7 +54,14 @@ var steering = []string{
 // mostOfKind keeps a record small. A kind with more objects is left out.
 const mostOfKind = 250
 
-var listed = &collectors.Fact[Setup]{
+// A listing is what a run has listed of the steering objects.
+type listing struct {
+	Setup
+	// Stalled has the DaemonSets whose last edit has not rolled out, as "DaemonSet NAMESPACE/NAME".
+	Stalled []string
+}
+
+var listed = &collectors.Fact[listing]{
 	ID:      "healthy.steering-objects",
 	Doc:     "the settings of the nodes, DaemonSets, quotas, admission, flow control, API extensions, PriorityClasses and StorageClasses",
 	Needs:   []collectors.Any{cluster.HowReached},
@@ -65,16 +73,23 @@ var listed = &collectors.Fact[Setup]{
 		}
 		return rs
 	},
-	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Setup] {
+	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[listing] {
 		parts := make([][]Part, len(steering))
-		return collectors.Folder[Setup]{
+		var stalled []string
+		return collectors.Folder[listing]{
 			Add: func(i int, o objects.Object) {
-				if len(parts[i]) <= mostOfKind {
-					k, _ := objects.ForPath(steering[i])
-					parts[i] = append(parts[i], partOf(k.Name, o))
+				if len(parts[i]) > mostOfKind {
+					return
+				}
+				k, _ := objects.ForPath(steering[i])
+				p := partOf(k.Name, o)
+				parts[i] = append(parts[i], p)
+				if rollout.IsEditStalled(o) {
+					stalled = append(stalled, p.Kind+" "+p.Name)
 				}
 			},
-			Done: func(rs []collectors.Answered) (s Setup, _ error) {
+			Done: func(rs []collectors.Answered) (s listing, _ error) {
+				s.Stalled = stalled
 				for i, a := range rs {
 					if k, _ := objects.ForPath(steering[i]); a.Gap == nil && !a.Partial && len(parts[i]) <= mostOfKind {
 						s.Kinds, s.Parts = append(s.Kinds, k.Name), append(s.Parts, parts[i]...)
@@ -93,7 +108,8 @@ var Objects = &collectors.Fact[Setup]{
 	Needs:   []collectors.Any{listed, defaults.Names, defaults.Addons, defaults.Configs, defaults.Policy, defaults.RBAC},
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(snap *collectors.Snapshot, _ collectors.Target) (Setup, error) {
-		s, gap := listed.One(snap)
+		all, gap := listed.One(snap)
+		s := all.Setup
 		if gap != nil {
 			return s, gap
 		}
@@ -168,24 +184,50 @@ type History struct {
 	// Kinds were compared.
 	Kinds []string
 
-	now    Setup
-	addons defaults.Objects
+	now     Setup
+	addons  defaults.Objects
+	files   map[string]map[string]string // of the add-ons' ConfigMaps, by NAMESPACE/NAME and key
+	stalled []string                     // as in a [listing], with the Deployments of kube-system
 }
 
 // Since compares the objects with the record.
 var Since = &collectors.Fact[History]{
 	ID:      "healthy.changes",
 	Doc:     "how the objects that steer the control plane have changed since the last healthy run",
-	Needs:   []collectors.Any{Given, Objects, defaults.Addons},
+	Needs:   []collectors.Any{Given, Objects, listed, defaults.Addons, defaults.Configs},
 	Targets: collectors.Single(cluster.Self),
 	Derive: func(s *collectors.Snapshot, _ collectors.Target) (h History, _ error) {
 		now, _ := Objects.One(s)
 		if given, _ := Given.One(s); given != nil && !given.IsOfAnotherCluster(now) {
 			h.Record, h.now = given, now
 			h.addons, _ = defaults.Addons.One(s) // without them, no ConfigMap is compared
+			h.files = addonFiles(s)
+			h.stalled = stalledWorkloads(s, h.addons)
 			h.Changes = h.Record.Compare(now)
 			h.Kinds = slices.DeleteFunc(slices.Clone(now.Kinds), func(k string) bool { return !slices.Contains(h.Record.Setup.Kinds, k) })
 		}
 		return h, nil
 	},
+}
+
+func addonFiles(s *collectors.Snapshot) map[string]map[string]string {
+	files := map[string]map[string]string{}
+	configs, _ := defaults.Configs.Answers(s) // without them, no file is compared
+	for _, a := range configs {
+		if a.Gap == nil {
+			files["kube-system/"+a.Target.Name] = a.Value.Files
+		}
+	}
+	return files
+}
+
+func stalledWorkloads(s *collectors.Snapshot, addons defaults.Objects) []string {
+	all, _ := listed.One(s)
+	stalled := slices.Clone(all.Stalled)
+	for _, r := range addons.Refs("Deployment") {
+		if rollout.IsEditStalled(addons.Get(r)) {
+			stalled = append(stalled, r.String())
+		}
+	}
+	return stalled
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// restore returns the changes that turn the value at a path back into an old one. Each is as narrow as possible, so that
-// it keeps the fields that a record lacks.
+// restore returns a change for each field in which the value at a path differs from an old one. Each takes back only that
+// field, and is meant to be made alone.
 func restore(path string, old, now any) (out []edit.Change) {
 	if encode(old) == encode(now) {
 		return nil
@@ -29,9 +29,14 @@ func restore(path string, old, now any) (out []edit.Change) {
 	}
 	oldNames, oldItems := byName(old)
 	nowNames, nowItems := byName(now)
-	remaining := slices.DeleteFunc(slices.Clone(nowNames), func(name string) bool { return oldItems[name] == nil })
-	if len(oldNames) == 0 || !slices.Equal(oldNames, remaining) { // only the whole list brings back an item's position
+	if len(oldNames) == 0 || len(nowNames) == 0 {
 		return []edit.Change{setOrRemove(path, old)}
+	}
+	for i, name := range oldNames {
+		if nowItems[name] == nil { // only the whole list brings back an item's position
+			items := now.([]any)
+			out = append(out, setOrRemove(path, slices.Insert(slices.Clone(items), min(i, len(items)), oldItems[name])))
+		}
 	}
 	for _, name := range nowNames {
 		out = append(out, restore(path+"[name="+name+"]", oldItems[name], nowItems[name])...)

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -12,14 +13,16 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/rollout"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
-// revertOf describes the revert from one state of an object to an earlier one. An empty text is an object that does not exist.
+// revertOf describes the reverts from one state of an object to an earlier one. An empty text is an object that does not exist.
 func revertOf(t *testing.T, kind, before, after string, isOldRecord bool) string {
 	t.Helper()
 	versions := map[string]string{"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1", "StorageClass": "storage.k8s.io/v1"}
 	k, _ := objects.Of(versions[kind]+restorables[kind].apiVersion, kind)
+	var stalled []string
 	setup := func(text string) Setup {
 		s := Setup{Kinds: []string{kind}}
 		if text != "" {
@@ -29,6 +32,9 @@ func revertOf(t *testing.T, kind, before, after string, isOldRecord bool) string
 			}
 			o.SetName("a")
 			s.add(partOf(kind, o))
+			if rollout.IsEditStalled(o) {
+				stalled = []string{kind + " a"}
+			}
 		}
 		return s
 	}
@@ -37,18 +43,28 @@ func revertOf(t *testing.T, kind, before, after string, isOldRecord bool) string
 		h.Record.Setup.Parts[0].Object = ""
 	}
 	h.Changes = h.Record.Compare(h.now)
-	o := h.Revert(kind, "a")
-	switch {
-	case o == nil:
-		return ""
-	case o.Revert.Unsafe != "":
-		return "unsafe"
-	}
+	h.stalled = stalled
+	return describeReverts(h.Reverts(kind, "a"))
+}
+
+// describeReverts separates reverts with a bar. One that needs evidence starts with a question mark.
+func describeReverts(reverts []Revert) string {
 	var all []string
-	for _, c := range o.Changes {
-		all = append(all, strings.TrimSpace(fmt.Sprint(c.Op, " ", c.Name, " ", c.Value)))
+	for _, r := range reverts {
+		var changes []string
+		for _, c := range r.Edit.Changes {
+			changes = append(changes, strings.TrimSpace(fmt.Sprint(c.Op, " ", c.Name, " ", c.Value)))
+		}
+		text := strings.Join(changes, "; ")
+		if r.Edit.Revert.IsUnsafe() {
+			text = "unsafe"
+		}
+		if c := r.Edit.Revert.Candidate; c != nil && !c.IsUnrivaled {
+			text = "?" + text
+		}
+		all = append(all, text)
 	}
-	return strings.Join(all, "; ")
+	return strings.Join(all, " | ")
 }
 
 func TestRevert(t *testing.T) {
@@ -63,17 +79,24 @@ func TestRevert(t *testing.T) {
 	workload := func(generation, replicas int, pod string) string {
 		return fmt.Sprintf("{metadata: {generation: %d}, spec: {replicas: %d, template: {spec: {%s}}}}", generation, replicas, pod)
 	}
+	stalled := func(workload string) string {
+		const status = "status: {desiredNumberScheduled: 2, updatedNumberScheduled: 1, numberReady: 1, conditions: [{type: Progressing, status: 'True'}]}"
+		return strings.TrimSuffix(workload, "}") + ", " + status + "}"
+	}
 	const (
-		both     = `set webhooks[name=pods.example.com].failurePolicy "Ignore"; set webhooks[name=pods.example.com].timeoutSeconds 5`
-		policy   = `set webhooks[name=pods.example.com].failurePolicy "Ignore"`
-		template = "restore-template 2026-03-01T12:00:00Z"
+		both     = `?set webhooks[name=pods.example.com].failurePolicy "Ignore" | ?set webhooks[name=pods.example.com].timeoutSeconds 5`
+		policy   = `?unsafe | ?set webhooks[name=pods.example.com].failurePolicy "Ignore"`
+		template = "restore-template spec.template"
+		image    = "?restore-template spec.template.spec.containers[name=a].image"
 		claim    = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
 	)
 	for _, tt := range []struct{ name, kind, before, after, want, wantOfOldRecord string }{
-		{"all fields", hooks, webhooks(hook), changed("Ignore", "Fail", "5", "30"), both, both},
+		{"each field alone", hooks, webhooks(hook), changed("Ignore", "Fail", "5", "30"), both, both},
 		{"a renewed CA stays", hooks, webhooks(hook), changed("Ignore", "Fail", "b2xk", "bmV3"), policy, policy},
 		{"only a renewed CA", hooks, webhooks(hook), changed("b2xk", "bmV3"), "unsafe", "unsafe"},
-		{"a lost webhook beside a renewed CA", hooks, webhooks("{name: c, timeoutSeconds: 1}", hook), changed("b2xk", "bmV3"), none, none},
+		{"a lost webhook beside a renewed CA", hooks, webhooks("{name: c, timeoutSeconds: 1}", hook), changed("b2xk", "bmV3"),
+			`?set webhooks [{"admissionReviewVersions":null,"clientConfig":{},"name":"c","sideEffects":null,"timeoutSeconds":1},{"admissionReviewVersions":null,` +
+				`"clientConfig":{"caBundle":"bmV3"},"failurePolicy":"Ignore","name":"pods.example.com","sideEffects":"None","timeoutSeconds":5}] | ?unsafe`, none},
 		{"a former load balancer", "Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", none, none},
 		{"a deleted FlowSchema lacks its rules", "FlowSchema", "spec: {matchingPrecedence: 5}", "", none, none},
 		{"a new webhook", hooks, webhooks(hook), webhooks(guarded, hook), "remove webhooks[name=b]", none},
@@ -93,15 +116,20 @@ func TestRevert(t *testing.T) {
 		{"a new default", "PriorityClass", "value: 1", "{value: 1, globalDefault: true}", "remove globalDefault", "remove globalDefault"},
 		{"a class that workloads may name", "PriorityClass", "", "value: 1", "unsafe", none},
 		{"a class that volumes may use", "StorageClass", "provisioner: a", "", "unsafe", "unsafe"},
-		{"an image", "DaemonSet", workload(1, 0, "containers: [{name: a, image: v1}]"), workload(2, 0, "containers: [{name: a, image: v2}]"), template, template},
-		{"a field that is not recorded", "Deployment", workload(1, 3, ""), workload(2, 3, ""), template, template},
+		{"an image that stalls", "DaemonSet", workload(1, 0, "containers: [{name: a, image: v1}]"), stalled(workload(2, 0, "containers: [{name: a, image: v2}]")), template, template},
+		{"an image that rolled out", "DaemonSet", workload(1, 0, "containers: [{name: a, image: v1}]"), workload(2, 0, "containers: [{name: a, image: v2}]"), image, image},
+		{"an edit that rolled out", "Deployment", workload(1, 3, ""), workload(2, 3, ""), none, none},
+		{"a stalled restart after an edit", "Deployment", workload(1, 3, ""), stalled(strings.Replace(workload(3, 3, ""), "generation",
+			"managedFields: [{manager: helm, time: '2026-03-01T12:01:00Z'}, {manager: kubectl-rollout, time: '2026-03-01T12:05:00Z'}], generation", 1)), none, none},
+		{"a field that is not recorded", "Deployment", workload(1, 3, ""), stalled(workload(2, 3, "")), template, template},
 		{"a scale to zero", "Deployment", workload(1, 3, ""), workload(2, 0, ""), "set spec.replicas 3", "set spec.replicas 3"},
-		{"a workload without its history", "Deployment", workload(4, 3, ""), workload(1, 3, ""), none, none},
-		{"a workload with data", "Deployment", workload(1, 1, claim), workload(2, 1, claim), "unsafe", "unsafe"},
+		{"a workload without its history", "Deployment", workload(4, 3, ""), stalled(workload(1, 3, "")), none, none},
+		{"a workload with data", "Deployment", workload(1, 1, claim), stalled(workload(2, 1, claim)), "unsafe", "unsafe"},
 		{"a node", "Node", "{metadata: {labels: {node-role.kubernetes.io/edge: 'true'}}, spec: {taints: [{key: edge, value: a, effect: NoSchedule}]}}",
 			"spec: {unschedulable: true, taints: [{key: example.com/repair, effect: NoExecute}]}",
-			`remove spec.taints[key=example.com/repair]; append spec.taints {"key":"edge","value":"a","effect":"NoSchedule"}; remove spec.unschedulable; ` +
-				`set metadata.labels["node-role.kubernetes.io/edge"] "true"`, none},
+			`?remove spec.taints[key=example.com/repair] | ?append spec.taints {"key":"edge","value":"a","effect":"NoSchedule"} | ?remove spec.unschedulable | ` +
+				`?set metadata.labels["node-role.kubernetes.io/edge"] "true"`,
+			`?remove spec.taints[key=example.com/repair] | ?append spec.taints {"key":"edge","value":"a","effect":"NoSchedule"} | ?remove spec.unschedulable`},
 		{"a taint that evicts", "Node", "spec: {taints: [{key: a, effect: NoExecute}]}", "{}", "unsafe", "unsafe"},
 		{"a lifted cordon", "Node", "spec: {unschedulable: true}", "{}", none, none},
 	} {
@@ -165,5 +193,26 @@ func TestTheLargestObjectsAreLeftOut(t *testing.T) {
 	s.limitObjects()
 	if size := len(encode(s)); size > mostObjectBytes || s.Parts[20].Object == "" {
 		t.Errorf("got %d bytes, and the small object %q", size, s.Parts[20].Object)
+	}
+}
+
+func TestAScaleIsNotDatedByAnotherWrite(t *testing.T) {
+	part := func(generation, scale, image string, written time.Time) Setup {
+		values := map[string]string{Revision: generation, replicas: scale, "image": image}
+		return Setup{Parts: []Part{{Kind: "Deployment", Name: "a", Values: values, Changed: written, By: "kubectl-set"}}}
+	}
+	record, later := &Record{At: t0, Setup: part("1", "2", "v1", t0)}, t0.Add(time.Minute)
+	for name, tt := range map[string]struct {
+		now  Setup
+		want time.Time
+	}{
+		"scaled after an upgrade": {part("3", "0", "v2", later), time.Time{}},
+		"only scaled":             {part("2", "0", "v1", t0), time.Time{}},
+		"edited once":             {part("2", "0", "v1", later), later},
+	} {
+		changes := record.Compare(tt.now)
+		if got := changes[len(changes)-1]; got.Setting != replicas || !got.At.Equal(tt.want) || (got.By == "") != tt.want.IsZero() {
+			t.Errorf("%s: got %+v, want the time %v", name, got, tt.want)
+		}
 	}
 }

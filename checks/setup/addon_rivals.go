@@ -1,0 +1,37 @@
+package setup
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	model "github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// markCandidates makes the repair of each difference that may be deliberate depend on evidence.
+func (a *addon) markCandidates() {
+	for _, d := range a.found {
+		d.identify()
+	}
+	for _, d := range a.found {
+		own := d.ownEdit()
+		if own == nil || !d.mayBeDeliberate() {
+			continue
+		}
+		hasRival := slices.ContainsFunc(a.found, func(other *difference) bool { return other != d && other.ref == d.ref && a.mayBeMistake(other) })
+		hasRival = hasRival || (d.File != "" && a.hasChangedOptions)
+		own.Revert.Candidate = &edit.Candidate{
+			Setting: d.field, Summary: d.field, Words: d.Words,
+			IsUnrivaled: a.mayBeMistake(d) && (d.isUnresolved || !hasRival),
+		}
+	}
+}
+
+// mayBeDeliberate reports whether the add-on can work with a difference in a setting.
+func (d *difference) mayBeDeliberate() bool {
+	return d.field != "" && !d.Needed && !d.fix.isTypo
+}
+
+// mayBeMistake reports whether a difference in a setting can stop the add-on, and has not been seen to work.
+func (a *addon) mayBeMistake(d *difference) bool {
+	return d.field != "" && len(d.Serves) > 0 && d.Edit != model.Custom && d.recordedIn(a.history) == nil
+}
