@@ -167,7 +167,7 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 	case len(e.Pods) == 0 || e.Self:
 	case g.onlySiblings(x, e.Pods): // their replacements would wait instead
 		return useless
-	case s.owner.Kind == "DaemonSet" && !g.areReplaceable(e):
+	case s.owner.Kind == "DaemonSet" && !areReplaceable(g.residents(x, e.Pods), e):
 		return overreaches
 	default:
 		return doubtful
@@ -176,12 +176,9 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 }
 
 // areReplaceable reports whether each pod that an edit stops has a controller, and no disruption budget forbids that.
-func (g *grouper) areReplaceable(e fit.Edit) bool {
-	isBare := func(r fit.Ref) bool {
-		pod := g.in.World.Find(r.Namespace, r.Name)
-		return pod == nil || metav1.GetControllerOf(pod) == nil
-	}
-	return len(e.Breaks) == 0 && !slices.ContainsFunc(e.Pods, isBare)
+func areReplaceable(stopped []*corev1.Pod, e fit.Edit) bool {
+	isBare := func(p *corev1.Pod) bool { return metav1.GetControllerOf(p) == nil }
+	return len(e.Breaks) == 0 && len(stopped) == len(e.Pods) && !slices.ContainsFunc(stopped, isBare)
 }
 
 // relabels reports whether a label says something about the nodes that an edit would falsify.

@@ -6,19 +6,21 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
 )
 
 func TestMovingAPodComesBeforeStarvingADaemonSet(t *testing.T) {
 	controller := []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
-	world := &placement.World{}
-	world.Pods = []*corev1.Pod{
-		{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-1", OwnerReferences: controller}},
-		{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "bare"}},
-	}
-	g := &grouper{in: Input{World: world}}
+	onNode := corev1.PodSpec{NodeName: "a"}
+	g := &grouper{model: fit.New(fit.Cluster{
+		Nodes: []*corev1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}},
+		Pods: []*corev1.Pod{
+			{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-1", OwnerReferences: controller}, Spec: onNode},
+			{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "bare"}, Spec: onNode},
+		},
+	})}
+	group := Group{near: []fit.Group{{Nodes: []string{"a"}}}}
 	agent := subject{pod: &corev1.Pod{}, ns: "monitoring", owner: pods.Owner{Kind: "DaemonSet", Name: "agent"}}
 	cut := g.meritOf(Group{}, agent, fit.Edit{Kind: fit.LowerRequest, Resource: "cpu", From: 200, To: 20})
 	for _, tt := range []struct {
@@ -30,7 +32,7 @@ func TestMovingAPodComesBeforeStarvingADaemonSet(t *testing.T) {
 		{"a replica under a budget", "web-1", []fit.Ref{{Name: "web"}}, false},
 		{"a pod that nothing creates again", "bare", nil, false},
 	} {
-		move := g.meritOf(Group{}, agent, fit.Edit{Kind: fit.EvictPods, Pods: []fit.Ref{{Namespace: "shop", Name: tt.pod}}, Breaks: tt.breaks})
+		move := g.meritOf(group, agent, fit.Edit{Kind: fit.EvictPods, Pods: []fit.Ref{{Namespace: "shop", Name: tt.pod}}, Breaks: tt.breaks})
 		if got := move < cut; got != tt.isFirst {
 			t.Errorf("%s: got first %t, want %t", tt.name, got, tt.isFirst)
 		}

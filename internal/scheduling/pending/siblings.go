@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/pods"
@@ -106,16 +108,25 @@ func (g *grouper) surge(x Group, s subject) []Change {
 // onlySiblings reports whether all the pods run on a candidate and belong to the example's own workload.
 func (g *grouper) onlySiblings(x Group, refs []fit.Ref) bool {
 	found := 0
+	for _, p := range g.residents(x, refs) {
+		if x.pod.Owner.Kind != "" && p.Namespace == x.pod.Namespace && pods.OwnerOf(p) == x.pod.Owner {
+			found++
+		}
+	}
+	return found == len(refs)
+}
+
+// residents returns those of some pods that run on the nodes that come nearest to fitting a group.
+func (g *grouper) residents(x Group, refs []fit.Ref) (found []*corev1.Pod) {
 	for _, n := range x.near {
 		for _, node := range n.Nodes[:min(len(n.Nodes), maxNodes)] {
 			for _, r := range g.model.Residents(node) {
 				p := r.Pod()
-				named := slices.ContainsFunc(refs, func(r fit.Ref) bool { return r.Namespace == p.Namespace && r.Name == p.Name })
-				if named && x.pod.Owner.Kind != "" && p.Namespace == x.pod.Namespace && pods.OwnerOf(p) == x.pod.Owner {
-					found++
+				if slices.ContainsFunc(refs, func(r fit.Ref) bool { return r.Namespace == p.Namespace && r.Name == p.Name }) {
+					found = append(found, p)
 				}
 			}
 		}
 	}
-	return found == len(refs)
+	return found
 }
