@@ -17,8 +17,11 @@ func (a *addon) markCandidates() {
 		if own == nil || !d.mayBeDeliberate() {
 			continue
 		}
-		hasRival := slices.ContainsFunc(a.found, func(other *difference) bool { return other != d && other.ref == d.ref && a.mayBeMistake(other) })
-		hasRival = hasRival || (d.File != "" && a.hasChangedOptions)
+		isRival := func(other *difference) bool {
+			isLessLikely := other.Peripheral && !d.Peripheral
+			return other != d && other.ref == d.ref && !isLessLikely && a.mayBeMistake(other)
+		}
+		hasRival := slices.ContainsFunc(a.found, isRival) || (d.File != "" && a.hasChangedOptions)
 		own.Revert.Candidate = &edit.Candidate{
 			Setting: d.field, Summary: d.field, Words: d.Words,
 			IsUnrivaled: a.mayBeMistake(d) && (d.isUnresolved || !hasRival),

@@ -150,6 +150,8 @@ func TestARepairKeepsADeliberateChange(t *testing.T) {
 		{"that tuning", []string{"cache 30", "cache 90", "10.0.0.53", "127.0.0.1"}, "configmap/coredns/cache", "--set-plugin cache=30" + restartDNS, true},
 		{"a new upstream beside a wrong option", []string{"10.0.0.53", "10.0.0.54", "pods insecure", "pods insecur"},
 			"configmap/coredns/forward", "forward=. 10.0.0.53" + restartDNS, true},
+		{"a plugin that answers for the cluster after a new upstream", []string{"10.0.0.53", "10.0.0.54", `loop\n`, `loop\n    erratic\n`},
+			"configmap/coredns/erratic", "system --remove-plugin erratic" + restartDNS, false},
 		{"a lost brace after tuning", []string{"cache 30", "cache 90", `5s\n    }`, "5s"}, "configmap/coredns/Corefile",
 			`cache 90\n    loop\n    reload\n    loadbalance\n}\n"` + restartDNS, false},
 		{"a lost brace after a rewrite", []string{`loop\n`, `loop\n    rewrite name a b\n`, `5s\n    }`, "5s"}, "configmap/coredns/Corefile", editor, false},

@@ -91,8 +91,16 @@ func revertsOf(result, own Result, doc report.Run, stored textStore) (all []Reve
 
 // describeRevert says what a remedy takes back. One finding can have a revert for each of an object's differences.
 func describeRevert(remedy checks.Remedy, f checks.Finding) string {
-	if r := edit.RevertOf(remedy.Action); r != nil && r.Candidate != nil && !r.Candidate.IsUnrivaled {
-		return f.Subject.String() + ": " + r.Candidate.Summary
+	own := edit.RevertOf(remedy.Action)
+	if own == nil || own.Candidate == nil {
+		return f.Sentence()
+	}
+	isOfOtherDifference := func(r checks.Remedy) bool {
+		other := edit.RevertOf(r.Action)
+		return other != nil && other.Candidate != own.Candidate
+	}
+	if slices.ContainsFunc(f.Remedies, isOfOtherDifference) {
+		return f.Subject.String() + " has changed in " + own.Candidate.Summary
 	}
 	return f.Sentence()
 }

@@ -120,8 +120,8 @@ func (x Situation) examineDifferences(o *edit.Object) checks.Remedy {
 		}
 	}
 	r := checks.Remedy{
-		Title: "examine " + checks.List(names, mostNamed) + ", and take back only what is a mistake; " +
-			"nothing ties the failure to one of these changes, which ktriage fix revert lists",
+		Title: "examine the changes to " + checks.List(names, mostNamed) + ", and take back only what is a mistake; " +
+			"nothing ties the failure to one of them, and ktriage fix revert lists each",
 		Command: "kubectl edit " + o.Resource + " " + command.Quote(o.Name), Risk: checks.Disruptive,
 	}
 	if o.Namespace != "" {
