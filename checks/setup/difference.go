@@ -83,7 +83,7 @@ func (d difference) report(p *checks.Pass) {
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
 	if recorded == nil {
-		d.repair = slices.Concat(d.recordedRepairs(history), d.repair)
+		d.repair = d.withRecordedRepairs(history)
 	}
 	for i, r := range d.repair {
 		if d.object == nil && r.Unless == onPurpose {
@@ -93,25 +93,35 @@ func (d difference) report(p *checks.Pass) {
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
 }
 
-// recordedRepairs returns the repairs that come before the difference's own, because the cluster's settings may be others
-// than the defaults. A repair that changes only the setting at fault needs none, unless the setting had another value before.
-func (d difference) recordedRepairs(h healthy.History) (repairs []checks.Remedy) {
+// withRecordedRepairs adds to the difference's own repairs those from the record, which knows the cluster's own settings.
+// This finding takes the place of that of setup-changed, so it also has the reverts of the object's other differences.
+func (d difference) withRecordedRepairs(h healthy.History) []checks.Remedy {
+	var recorded []checks.Remedy
+	for _, r := range fromRecord(h, d.ref) {
+		if !edit.RevertOf(r.Action).IsUnsafe() {
+			r.Cost.Confined = d.Needed
+			recorded = append(recorded, r)
+		}
+	}
 	own := d.ownEdit()
 	editsOneSetting := own != nil && d.object != nil && d.field != "replicas" && (d.File == "" || d.fix != fileFix{})
 	if !editsOneSetting {
-		for _, r := range fromRecord(h, d.ref) {
-			if !edit.RevertOf(r.Action).IsUnsafe() {
-				r.Cost.Confined = d.Needed
-				repairs = append(repairs, r)
-			}
-		}
+		return slices.Concat(recorded, d.repair)
+	}
+	repairs := d.repair
+	if c := own.Changes[0]; c.Op == edit.Set && h.HasEarlierValue(d.ref.Kind, recordedName(d.ref), c.Name) {
+		earlier := d.fromRevisions(c.Name)
+		edit.RevertOf(earlier[0].Action).Candidate = own.Revert.Candidate
+		repairs = slices.Concat(earlier, repairs)
+	}
+	if own.Revert.Candidate == nil { // it is a fault in itself
 		return repairs
 	}
-	if c := own.Changes[0]; c.Op == edit.Set && h.HasEarlierValue(d.ref.Kind, recordedName(d.ref), c.Name) {
-		repairs = d.fromRevisions(c.Name)
-		edit.RevertOf(repairs[0].Action).Candidate = own.Revert.Candidate
+	isOfThisSetting := func(r checks.Remedy) bool {
+		c := edit.RevertOf(r.Action).Candidate
+		return c != nil && strings.HasSuffix("."+d.field, "."+c.Setting)
 	}
-	return repairs
+	return slices.Concat(repairs, slices.DeleteFunc(recorded, isOfThisSetting))
 }
 
 // ownEdit returns the edit of the difference's first repair, or nil.

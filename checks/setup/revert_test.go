@@ -2,6 +2,7 @@ package setup
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -104,11 +105,11 @@ func TestTheRecordComesBeforeTheDefault(t *testing.T) {
 		want, title string
 	}{
 		{[]string{"10.0.0.53", "10.0.0.54", "Version: '1'", "Version: '2'"}, Changed, "configmap/coredns", `forward . 10.0.0.53 {`,
-			`in ConfigMap kube-system/coredns, take back one change since the last healthy run: the line "forward . 10.0.0.54" of Corefile, and restart the coredns pods`},
+			`in ConfigMap kube-system/coredns, take back one change since the last healthy run: the line "forward . 10.0.0.54" in Corefile, and restart the coredns pods`},
 		{[]string{"10.0.0.53", "10.0.0.54", "Version: '1'", "Version: '2'"}, AddonDefaults, "configmap/coredns/forward", `--set-plugin forward=. 10.0.0.53`,
 			`in Corefile of ConfigMap kube-system/coredns, restore the line "forward . 10.0.0.53", as in the last healthy run, and restart the coredns pods`},
 		{[]string{"10.0.0.10:6443", "10.0.0.10:1", "Version: '1'", "Version: '2'"}, Changed, "configmap/kube-proxy", `10.0.0.10:6443`,
-			`in ConfigMap kube-system/kube-proxy, take back one change since the last healthy run: the line "server: https://10.0.0.10:1" of kubeconfig.conf, and restart the kube-proxy pods`},
+			`in ConfigMap kube-system/kube-proxy, take back one change since the last healthy run: the line "server: https://10.0.0.10:1" in kubeconfig.conf, and restart the kube-proxy pods`},
 		{[]string{"replicas: 5", "replicas: 0"}, nil, "deployment/coredns/replicas", "--set spec.replicas=5",
 			"set spec.replicas of Deployment kube-system/coredns back to 5, as in the last healthy run"},
 		{[]string{"{name: kube-dns,", "{name: other,"}, nil, "service/kube-dns", `"ports":[{"name":"dns","port":53,"protocol":"UDP","targetPort":53}]`,
@@ -201,6 +202,23 @@ func TestOnlyARevisionThatNeverBecameReadyIsRolledBack(t *testing.T) {
 			if isSuspected != tt.want || isRolledBack != tt.want {
 				t.Errorf("%s, %s: got suspected %t and rolled back %t, want %t", tt.name, check.ID, isSuspected, isRolledBack, tt.want)
 			}
+		}
+	}
+}
+
+func TestADeliberateDifferenceHasTheRevertsOfTheOthers(t *testing.T) {
+	own, record := recordedAddons(t)
+	for _, tt := range []struct {
+		replace      []string
+		target, want string
+	}{
+		{[]string{"cache 30", "cache 90", "pods insecure", "pods insecur", "Version: '1'", "Version: '2'"}, "configmap/coredns/cache", `the line "pods insecur"`},
+		{[]string{"dnsPolicy: Default", "dnsPolicy: None", "generation: 2", edited}, "deployment/coredns/dnsPolicy", "restore the pod template"},
+	} {
+		findings := checktest.Findings(t, strings.NewReplacer(tt.replace...).Replace(own)+record, AddonDefaults)
+		remedies := findings[slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Target.Name == tt.target })].Remedies
+		if got := remedies[len(remedies)-1].Title; !strings.Contains(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", tt.target, got, tt.want)
 		}
 	}
 }

@@ -3,7 +3,7 @@ package edit
 // A Candidate is a difference of an API object that may be a mistake, or a deliberate change. A report offers its revert
 // only if evidence ties it to a failure.
 type Candidate struct {
-	// Setting is the path of a field, or a place in a file.
+	// Setting is the path of a field, or the name of a plugin or key in a file.
 	Setting string
 	// Summary names the difference in a few words.
 	Summary string

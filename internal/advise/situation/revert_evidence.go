@@ -56,10 +56,8 @@ func (x Situation) isProven(o *edit.Object, siblings []checks.Remedy) bool {
 	}
 	isAtFault := func(other *edit.Object) bool { return other.Revert.Candidate == nil || x.pointsTo(other) }
 	if x.pointsTo(o) {
-		return !slices.ContainsFunc(revertsOf(o, siblings), func(other *edit.Object) bool {
-			isSame := other.Revert.Candidate != nil && other.Revert.Candidate.Setting == own.Setting
-			return !isSame && isAtFault(other)
-		})
+		isRival := func(other *edit.Object) bool { return other.Revert.Candidate != own && isAtFault(other) }
+		return !slices.ContainsFunc(revertsOf(o, siblings), isRival)
 	}
 	isExplained := slices.ContainsFunc(x.Findings, func(f checks.Finding) bool {
 		return len(fieldsBlamedBy(f, o)) > 0 || slices.ContainsFunc(revertsOf(o, f.Remedies), isAtFault)

@@ -111,7 +111,11 @@ func isPartOf(line, first string) bool {
 
 // hasSameName reports whether two lines start with the same word, but for a typo.
 func hasSameName(a, b string) bool {
-	nameA, _, _ := strings.Cut(strings.TrimSpace(a), " ")
-	nameB, _, _ := strings.Cut(strings.TrimSpace(b), " ")
-	return spelling.Distance(nameA, nameB) <= min(2, len(nameA)/5)
+	return spelling.Distance(nameOf(a), nameOf(b)) <= min(2, len(nameOf(a))/5)
+}
+
+// nameOf returns the first word of a line.
+func nameOf(line string) string {
+	name, _, _ := strings.Cut(strings.TrimSpace(line), " ")
+	return name
 }

@@ -2,7 +2,6 @@ package healthy
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -66,7 +65,7 @@ func (f changedFile) differences() (out []difference) {
 	lines := linesOf(present)
 	hunks := compareLines(linesOf(f.recorded), lines)
 	isBroken := !f.isValid(present)
-	var cures []int // the differences whose revert alone makes the file valid
+	var fixes []int // the differences whose revert alone makes the file valid
 	for i, h := range hunks {
 		reverted := strings.Join(h.revert(lines), "\n") + "\n"
 		d := f.differenceOf(h)
@@ -82,12 +81,12 @@ func (f changedFile) differences() (out []difference) {
 			d.needsError = true
 			d.words = nil
 		case f.isValid(reverted):
-			cures = append(cures, i)
+			fixes = append(fixes, i)
 		}
 		out = append(out, d)
 	}
-	if len(cures) == 1 {
-		out[cures[0]].isFault = true
+	if len(fixes) == 1 {
+		out[fixes[0]].isFault = true
 	}
 	return out
 }
@@ -107,14 +106,14 @@ func (f changedFile) isValid(text string) bool {
 
 // differenceOf describes a hunk. An error names it by one of its new values.
 func (f changedFile) differenceOf(h hunk) difference {
-	d := difference{setting: fmt.Sprintf("%s:%d", f.key, h.at+1)}
+	d := difference{setting: strings.TrimSuffix(nameOf(slices.Concat(h.added, h.removed)[0]), ":")}
 	switch {
 	case len(h.added) == 0:
-		d.summary = "the removed line " + quoteLine(h.removed[0]) + " of " + f.key
+		d.summary = "the removed line " + quoteLine(h.removed[0]) + " in " + f.key
 	case len(h.added) == 1:
-		d.summary = "the line " + quoteLine(h.added[0]) + " of " + f.key
+		d.summary = "the line " + quoteLine(h.added[0]) + " in " + f.key
 	default:
-		d.summary = "the block " + quoteLine(h.added[0]) + " of " + f.key
+		d.summary = "the block " + quoteLine(h.added[0]) + " in " + f.key
 		d.loses = "all that was added to that block after that run"
 	}
 	known := strings.Fields(f.recorded)
