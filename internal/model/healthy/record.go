@@ -10,7 +10,7 @@
 // leaves out a kind with over 250 objects. Of a flag or a setting of a node's file that is not known to hold no secret, it has
 // only a digest: see [Part.Conceal].
 //
-// It also has up to 128 KiB of objects as JSON, so that a change can be taken back: see [History.Revert]. These are the
+// It also has up to 128 KiB of objects as JSON, so that a change can be taken back: see [History.Reverts]. These are the
 // admission, flow control and quota objects, APIServices, PriorityClasses, the nodes' role labels, the Services of
 // kube-system, and the files of kubeadm's CoreDNS and kube-proxy.
 //
