@@ -32,7 +32,6 @@ func (x Situation) WithoutGuess(steps []advice.Step, p diagnose.Problem) []advic
 	if len(names) == 1 {
 		return steps
 	}
-	const mostNamed = 4
 	r := checks.Remedy{
 		Title: fmt.Sprintf("choose the change to take back, because nothing shows which is the mistake: %s; this lists a command for each",
 			checks.List(names, mostNamed)),
