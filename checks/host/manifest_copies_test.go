@@ -69,3 +69,37 @@ func TestCopiesArePutBack(t *testing.T) {
 		})
 	}
 }
+
+func TestALostManifestThatWasEditedHasNoCommandThatDropsTheEdit(t *testing.T) {
+	edited := time.Unix(100, 0)
+	server := host.Manifest{Role: host.APIServer, Args: []string{"kube-apiserver", "--etcd-servers=https://127.0.0.1:2379"}}
+	etcd := func(saved time.Time) []host.ManifestCopy {
+		m := host.Manifest{Path: "/root/etcd.yaml", Role: host.Etcd, Pod: "etcd"}
+		return []host.ManifestCopy{{Manifest: m, Saved: saved, Data: &host.CopyData{WAL: "/var/lib/etcd/member/wal", Written: edited}}}
+	}
+	for name, tt := range map[string]struct {
+		role   host.Role
+		trace  host.TraceKind
+		copies []host.ManifestCopy
+		want   string // in the title or the command of the first remedy
+	}{
+		"an edit":                     {host.Scheduler, host.NewPodTrace, nil, "--config {kubeadm-file}"},
+		"an upgrade":                  {host.Scheduler, host.UpgradeTrace, nil, "--config /dev/stdin"},
+		"a copy from before the edit": {host.Etcd, host.NewPodTrace, etcd(edited.Add(-time.Second)), "correct the copy"},
+		"the file was moved":          {host.Etcd, host.NewPodTrace, etcd(edited.Add(time.Second)), "/root/etcd.yaml"},
+	} {
+		node, _ := json.Marshal(host.Node{
+			Name: "cp-1", Manifests: []host.Manifest{server}, Copies: tt.copies, CopiesSearched: true,
+			LostManifests: []host.LostManifest{{Role: tt.role, Traces: host.Traces{{Kind: tt.trace, At: edited}}}},
+		})
+		var got string
+		for _, f := range checktest.Findings(t, fmt.Sprintf("base: node\n-- get host:/node --\n%s\n", node), ManifestMissing) {
+			if f.Target.Name == string(tt.role) {
+				got = f.Remedies[0].Title + f.Remedies[0].Command
+			}
+		}
+		if !strings.Contains(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}

@@ -48,7 +48,7 @@ var (
 		},
 	}
 	correctEtcdCopy = checks.Remedy{
-		Title: "correct the copy so that etcd starts on its current data, with its last version and as the same member of its cluster; " +
+		Title: "correct the copy so that etcd starts on its current data, with its last version and settings, and as the same member of its cluster; " +
 			"then run ktriage doctor again for the command that puts it back",
 		Risk:  checks.Disruptive,
 		Where: effect.Node,
@@ -130,7 +130,10 @@ func reportMissing(p *checks.Pass, n host.Node, r host.Role, status checks.Statu
 	case n.CopiesSearched:
 		regenerate := regenerateManifest
 		regenerate.If = "you have no current copy of the manifest elsewhere"
-		if r == host.Scheduler || r == host.Controllers { // they keep no data, and their manifests have no address of the node
+		edited, wasEdited := editSinceUpgrade(n.ManifestTraces(r))
+		if wasEdited {
+			v.Note(checks.NoteReason, "the manifest may have had settings that kubeadm's configuration lacks: %s", edited)
+		} else if r == host.Scheduler || r == host.Controllers { // they keep no data, and their manifests have no address of the node
 			regenerate.Command, regenerate.Risk = `{kubeadm-stored} | {kubeadm-manifest {component}} --config /dev/stdin`, checks.Disruptive
 			regenerate.Unless = "a restore or other maintenance is under way"
 		}
@@ -139,4 +142,13 @@ func reportMissing(p *checks.Pass, n host.Node, r host.Role, status checks.Statu
 			v.Note(checks.NoteDetail, "no copy that belongs to root was found in /etc, /root, /home, /tmp or the other usual places")
 		}
 	}
+}
+
+// editSinceUpgrade returns the last trace of a manifest, unless that is of kubeadm, which discards the earlier edits itself.
+func editSinceUpgrade(traces host.Traces) (host.Trace, bool) {
+	if len(traces) == 0 {
+		return host.Trace{}, false
+	}
+	last := traces[len(traces)-1]
+	return last, last.Kind != host.UpgradeTrace
 }

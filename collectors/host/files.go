@@ -27,6 +27,8 @@ type Files struct {
 	SigningKeys []File `json:"signingKeys,omitempty"`
 	// Versions identify the content of the configuration files. Older captures have none.
 	Versions []Version `json:"versions,omitempty"`
+	// Directories are those of the drop-ins, environment files and CNI configurations. Older captures have none.
+	Directories []ConfigDirectory `json:"directories,omitempty" cel:"-"`
 	// Texts has that content by its digest: see [Files.Text]. No capture file has it.
 	Texts map[string]string `json:"texts,omitempty" cel:"-"`
 }

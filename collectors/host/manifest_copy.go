@@ -5,6 +5,8 @@ import "time"
 // A ManifestCopy is a file that defines a component's pod, in a place where the kubelet does not read it.
 type ManifestCopy struct {
 	Manifest
+	// Saved is when it was copied or moved there. Older captures lack it.
+	Saved time.Time `json:"saved,omitzero" cel:"-"`
 	// Data is set for a copy of etcd's manifest.
 	Data *CopyData `json:"data,omitempty"`
 }

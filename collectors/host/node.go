@@ -68,6 +68,8 @@ type Node struct {
 
 	// KubeletVersion is that of the installed kubelet. It is read only if a manifest is lost or has References, and may be empty.
 	KubeletVersion string `json:"kubeletVersion,omitempty"`
+	// LostManifests lists those that have traces of a change. Older captures have none.
+	LostManifests []LostManifest `json:"lostManifests,omitempty" cel:"-"`
 	// CgroupVersion is 1, which includes the hybrid layout, or 2. It is 0 if unknown, as in older captures.
 	CgroupVersion int `json:"cgroupVersion,omitempty"`
 

@@ -37,10 +37,12 @@ type Version struct {
 	Digest   string    `json:"digest,omitempty"`
 	Modified time.Time `json:"modified,omitzero"`
 
-	// Backup is the newest valid copy beside the file, if that has another content.
+	// Backup is the newest valid copy that has another content. It is beside the file, unless the file is faulty.
 	Backup *VersionBackup `json:"backup,omitempty"`
 	// Correction is set for an invalid file whose syntax can be corrected in only one way.
 	Correction *VersionCorrection `json:"correction,omitempty"`
+	// Traces are set for a faulty or recently modified file, except a manifest: see [Node.ManifestTraces].
+	Traces Traces `json:"traces,omitempty" cel:"-"`
 }
 
 // A VersionBackup is an earlier version of a file, such as config.toml.dpkg-old.
@@ -48,16 +50,32 @@ type VersionBackup struct {
 	Path   string    `json:"path"`
 	Digest string    `json:"digest"`
 	Saved  time.Time `json:"saved"`
+	// Modified is its mtime, which is earlier than Saved if the file was moved. Older captures lack it.
+	Modified time.Time `json:"modified,omitzero" cel:"-"`
 }
 
 // A VersionCorrection is a file with its syntax errors corrected.
 type VersionCorrection struct {
 	Description string `json:"description"` // such as "quote the flag in line 17"
 	Digest      string `json:"digest"`
+	// Forecast is zero in older captures.
+	Forecast Forecast `json:"forecast,omitzero" cel:"-"`
+}
+
+// A Forecast says what the guards of ktriage fix will make of a new content. It has no value from the file.
+type Forecast struct {
+	IsRefused bool `json:"refused,omitempty"`
+	// NeedsDrain says that it is refused while a pod of the node has something to lose.
+	NeedsDrain bool `json:"needsDrain,omitempty"`
+	// Unproven names the flags for which it is refused, unless the static pod last ran with them.
+	Unproven []string `json:"unproven,omitempty"`
 }
 
 // IsFaulty reports whether the file's reader cannot load it.
 func (v Version) IsFaulty() bool { return v.Missing || v.Invalid }
+
+// IsLost reports whether nothing is left of the file's content.
+func (v Version) IsLost() bool { return v.Missing || v.Digest == TextDigest(nil) }
 
 // IsPackaged reports whether the file belongs to a package, whose upgrade changes it.
 func (v Version) IsPackaged() bool {

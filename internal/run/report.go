@@ -155,12 +155,13 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 
 // ReportOf returns the input of the report on a result.
 func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collectors.Cost) report.Run {
+	files := filecopy.Read(r.Viewpoints())
 	return report.Run{
 		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
 		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
-		ChangedFiles: filecopy.Read(r.Viewpoints()).Restorable(r.ChangedFiles(), env.texts().read),
+		ChangedFiles: files.Restorable(files.Changes(r.LastHealthy()), env.texts().read),
 		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(),
 	}
 }

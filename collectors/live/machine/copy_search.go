@@ -26,7 +26,7 @@ type copyPlace struct {
 	enters func(name string) bool // which of those directories
 }
 
-// lostFilePlaces are searched for a manifest or a CA that is missing or invalid. /opt and /srv are left out, because the volumes
+// lostFilePlaces are searched for a configuration file or a CA that is missing or invalid. /opt and /srv are left out, because the volumes
 // of pods can be there.
 func lostFilePlaces(enters func(name string) bool) (places []copyPlace) {
 	for dir, depth := range map[string]int{

@@ -33,6 +33,7 @@ func (s *Source) findManifestCopies(n *host.Node) {
 	if n.CopiesSearched = len(lost) > 0; !n.CopiesSearched {
 		return
 	}
+	n.LostManifests = s.searchTraces(*n).ofManifests(lost)
 	folder := path.Clean(n.Folder)
 	places := append(lostFilePlaces(mayHoldManifests), copyPlace{folder, 1, mayHoldManifests})
 	files := s.searchCopies().find(places, func(dir, name string) bool {
@@ -49,14 +50,17 @@ func (s *Source) findManifestCopies(n *host.Node) {
 		if m := parseManifest(file, b); m.Broken == "" && m.Pod == string(m.Role) && slices.Contains(lost, m.Role) {
 			content, _ := yaml.YAMLToJSON(b) // it has just been parsed
 			m.Modified, contents[file] = modified.UTC(), string(content)
-			copies = append(copies, host.ManifestCopy{Manifest: m})
+			copies = append(copies, host.ManifestCopy{Manifest: m, Saved: s.savedAt(file)})
 		}
 	}
 	slices.SortStableFunc(copies, func(a, b host.ManifestCopy) int { return b.Modified.Compare(a.Modified) })
 	for _, c := range copies {
-		if !slices.ContainsFunc(n.Copies, func(kept host.ManifestCopy) bool { return contents[kept.Path] == contents[c.Path] }) {
+		equal := slices.IndexFunc(n.Copies, func(kept host.ManifestCopy) bool { return contents[kept.Path] == contents[c.Path] })
+		if equal < 0 {
 			c.Variant = len(n.Copies) + 1
 			n.Copies = append(n.Copies, c)
+		} else if c.Saved.After(n.Copies[equal].Saved) {
+			n.Copies[equal].Saved = c.Saved
 		}
 	}
 	if !expectsEtcdCopy(*n) {

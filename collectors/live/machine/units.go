@@ -89,13 +89,14 @@ func asWritten(b []byte, most int) []string {
 	return redact.Lines(out)[max(0, len(out)-most):]
 }
 
-func (s *Source) journal(r host.Role, most int, matches ...string) (host.Tail, error) {
-	type file struct {
-		path string
-		at   time.Time
-	}
-	var files []file
-	var failed error
+// A journalFile is one of the files of the system's journal.
+type journalFile struct {
+	path string
+	at   time.Time
+}
+
+// journalFiles returns the latest of them, the newest first.
+func (s *Source) journalFiles() (files []journalFile, failed error) {
 	for _, dir := range journals {
 		machines, err := os.ReadDir(s.at(dir))
 		if err != nil {
@@ -114,14 +115,19 @@ func (s *Source) journal(r host.Role, most int, matches ...string) (host.Tail, e
 					continue // of users
 				}
 				if st, err := e.Info(); err == nil && st.Mode().IsRegular() {
-					files = append(files, file{filepath.Join(dir, m.Name(), e.Name()), st.ModTime()})
+					files = append(files, journalFile{filepath.Join(dir, m.Name(), e.Name()), st.ModTime()})
 				}
 			}
 		}
 	}
-	slices.SortFunc(files, func(a, b file) int { return b.at.Compare(a.at) })
+	slices.SortFunc(files, func(a, b journalFile) int { return b.at.Compare(a.at) })
+	return first(files, maxJournals), failed
+}
+
+func (s *Source) journal(r host.Role, most int, matches ...string) (host.Tail, error) {
+	files, failed := s.journalFiles()
 	t := host.Tail{Role: r}
-	for _, f := range first(files, maxJournals) {
+	for _, f := range files {
 		lines, err := s.lastOf(f.path, most, matches...)
 		if err != nil {
 			failed = &fs.PathError{Op: "read", Path: s.onNode(f.path), Err: err}

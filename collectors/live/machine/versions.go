@@ -8,14 +8,15 @@ import (
 	"os"
 	"path"
 	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/live/trusted"
+	"github.com/ktriage/ktriage/internal/live/unusedpath"
+	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/secretfree"
 	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
@@ -42,23 +43,48 @@ func (s *Source) addVersions(n host.Node, files *host.Files) {
 		return
 	}
 	search := backupSearch{copySearch: s.searchCopies()}
-	for _, v := range s.configurationFiles(n, *files) {
+	traces := s.searchTraces(n)
+	all := s.configurationFiles(n, *files)
+	for _, v := range all {
 		text, ok := s.readVersion(&v)
 		if !ok {
 			continue
 		}
 		if v.Type != host.ManifestFile { // backups and findManifestCopies search for those
 			v.Backup = search.newestOf(n, v)
-		}
-		v.HasCredential = mayHoldCredential(text) || (s.config.ForPeer && !secretfree.File(v.Type, string(text)))
-		files.Versions = append(files.Versions, v)
-		if !v.IsFaulty() && !v.HasCredential {
-			if files.Texts == nil {
-				files.Texts = map[string]string{}
+			if v.IsFaulty() || time.Since(v.Modified) < recentlyModified {
+				v.Traces = traces.of(v, all)
 			}
-			files.Texts[v.Digest] = string(text)
+		}
+		v.HasCredential = s.mustStayOnNode(v.Type, text)
+		files.Versions = append(files.Versions, v)
+		if !v.Missing {
+			s.addText(files, v.Type, text)
+		}
+		if v.Backup != nil {
+			backup, _ := readSome(s.at(v.Backup.Path), maxCopySize) // it has just been read
+			s.addText(files, v.Type, backup)
 		}
 	}
+	files.Directories = search.configDirectories(*files, traces)
+}
+
+// recentlyModified is how long the changes of a file that is still valid are investigated.
+const recentlyModified = 24 * time.Hour
+
+func (s *Source) mustStayOnNode(t host.FileType, text []byte) bool {
+	return mayHoldCredential(text) || (s.config.ForPeer && !secretfree.File(t, string(text)))
+}
+
+// addText sends a content, unless it may hold a credential.
+func (s *Source) addText(files *host.Files, t host.FileType, text []byte) {
+	if s.mustStayOnNode(t, text) {
+		return
+	}
+	if files.Texts == nil {
+		files.Texts = map[string]string{}
+	}
+	files.Texts[host.TextDigest(text)] = string(text)
 }
 
 // configurationFiles lists the files with their role and type. Some of them may not exist.
@@ -118,28 +144,19 @@ func (s *Source) readVersion(v *host.Version) ([]byte, bool) {
 	v.Digest, v.Modified, v.Invalid = host.TextDigest(text), info.ModTime().UTC(), !content.IsValid(v.Type, text)
 	if format, known := content.FormatOf(v.Type); known && v.Invalid {
 		if fix, ok := syntaxfix.Correct(format, text); ok {
-			v.Correction = &host.VersionCorrection{Description: fix.Description, Digest: host.TextDigest(fix.Text)}
+			v.Correction = &host.VersionCorrection{Description: fix.Description, Digest: host.TextDigest(fix.Text), Forecast: s.forecast(*v, text, fix.Text)}
 		}
 	}
 	return text, true
 }
 
-// newestOf returns the newest backup of a file that is valid and differs from it, or nil. Names such as config.yaml are common,
-// so the backup must be in the file's directory, or in one below it.
-func (s backupSearch) newestOf(n host.Node, v host.Version) *host.VersionBackup {
-	copies := s.copies(v.Path, cmp.Or(v.Modified, time.Now()))
-	slices.SortStableFunc(copies, func(a, b foundCopy) int { return b.Saved.Compare(a.Saved) })
-	for _, c := range copies[:min(len(copies), maxCopiesRead)] {
-		if !c.isMarked || !strings.HasPrefix(c.Path, path.Dir(v.Path)+"/") {
-			continue
+// forecast judges the correction of a file here, because its text may not leave the node.
+func (s *Source) forecast(v host.Version, present, corrected []byte) host.Forecast {
+	isPathInUse := func(change setup.Change) bool {
+		if pod, _ := content.ParsePod(corrected); pod != nil {
+			return unusedpath.CheckFile(pod, change.Setting, s.at) != nil
 		}
-		if v.Role == host.Kubelet && s.precedesUpgrade(n, c.Backup) {
-			continue
-		}
-		text, _, err := trusted.Read(s.at(c.Path), s.at(path.Dir(v.Path)), maxCopySize)
-		if digest := host.TextDigest(text); err == nil && len(text) > 0 && digest != v.Digest && content.IsValid(v.Type, text) {
-			return &host.VersionBackup{Path: c.Path, Digest: digest, Saved: c.Saved}
-		}
+		return unusedpath.CheckLogDirectory(change.To, v.Path, s.at) != nil
 	}
-	return nil
+	return restore.Request{Type: v.Type, Role: v.Role, Present: present, IsPathInUse: isPathInUse}.Forecast(corrected)
 }

@@ -24,7 +24,7 @@ func TestVersionsOfTheRuntimeConfiguration(t *testing.T) {
 		"it is valid":              {files: []datedFile{{file, good, 0}}, isSent: true},
 		"it has a password":        {files: []datedFile{{file, "password = \"hunter2hunter2\"\n", 0}}},
 		"it has a registry's auth": {files: []datedFile{{file, "auth = \"dXNlcjpwYXNz\"\n", 0}}},
-		"it repeats a table":       {files: []datedFile{{file, "[a]\nb = 1\n[a]\nc = 2\n", 0}}, isFaulty: true, isCorrected: true},
+		"it repeats a table":       {files: []datedFile{{file, "[a]\nb = 1\n[a]\nc = 2\n", 0}}, isFaulty: true, isCorrected: true, isSent: true},
 		"it was renamed":           {files: []datedFile{{file + ".bak", good, time.Hour}}, backup: file + ".bak", isFaulty: true},
 		"dpkg has replaced it":     {files: []datedFile{{file, edited, 0}, {file + ".dpkg-old", good, time.Hour}}, backup: file + ".dpkg-old", isSent: true},
 		"dpkg has a newer one":     {files: []datedFile{{file, edited, 0}, {file + ".dpkg-dist", good, time.Hour}}, isSent: true},
@@ -76,7 +76,7 @@ func TestAPeerGetsOnlyFilesThatAreKnownToBeSafe(t *testing.T) {
 	for _, tt := range []struct {
 		text          string
 		forPeer, want bool
-	}{{known, true, true}, {unknown, true, false}, {unknown, false, true}} {
+	}{{known, true, true}, {unknown, true, false}, {unknown, false, true}, {unknown + "[a\n", true, false}} {
 		root := t.TempDir()
 		write(t, root+"/usr/lib/systemd/system/containerd.service", []byte("[Service]\nExecStart=/usr/bin/containerd\n"))
 		write(t, root+"/etc/containerd/config.toml", []byte(tt.text))

@@ -17,7 +17,10 @@ import (
 
 // Replace returns the remedy that repairs a file from its good version.
 func Replace(x filecopy.Change) checks.Remedy {
-	replacement := &edit.Replacement{Type: x.Type, Saved: x.Good.Healthy, Error: x.Error}
+	if x.Outdated != nil {
+		return rewriteByHand(x)
+	}
+	replacement := &edit.Replacement{Type: x.Type, Saved: x.Saved(), Error: x.Error}
 	revert := &edit.Revert{
 		Found: []string{x.Path + "=" + x.Digest}, Replicas: x.Good.Nodes, Replacement: replacement,
 		Modified: map[string]map[string]time.Time{x.Node: {x.Path: x.Modified}},
@@ -47,9 +50,6 @@ func Replace(x filecopy.Change) checks.Remedy {
 		revert.Source, replacement.IsRemote = checks.List(x.Good.Nodes, 3), true
 		r.Title = fmt.Sprintf("copy %s from %s", x.Path, x.Good.Nodes[0])
 	case filecopy.Backup:
-		if x.Backup != nil {
-			replacement.Saved = x.Backup.Saved
-		}
 		revert.Source, replacement.Backup = "the backup "+x.Good.Description, x.Good.Description
 		r.Title = fmt.Sprintf("restore %s from the backup %s", x.Path, x.Good.Description)
 	case filecopy.Correction:
@@ -58,7 +58,7 @@ func Replace(x filecopy.Change) checks.Remedy {
 	}
 	switch {
 	case x.Good.Source == filecopy.Correction:
-	case x.Missing || x.Digest == host.TextDigest(nil):
+	case x.IsLost():
 		r.Cost.GivesUp = putback.UnknownChanges
 	default:
 		r.Title = fmt.Sprintf("restore the faulty lines of %s from %s", x.Path, revert.Source)
@@ -72,5 +72,23 @@ func Replace(x filecopy.Change) checks.Remedy {
 	case !x.IsFaulty():
 		r.Unless = "the file was changed on purpose"
 	}
+	if x.NeedsDrain {
+		r.Unless = addClause(r.Unless, " or ", NotDrained)
+	}
 	return r
+}
+
+// NotDrained is the state of a node in which ktriage fix refuses a change that can end its pods.
+const NotDrained = "a pod on that node has emptyDir data or no controller (save that data and drain the node first)"
+
+// rewriteByHand returns the remedy for a file whose lost content has no current copy.
+func rewriteByHand(x filecopy.Change) checks.Remedy {
+	earlier := "healthy/files/" + x.Good.Digest + " in ktriage's state directory"
+	if x.Good.Source == filecopy.Backup {
+		earlier = x.Good.Description
+	}
+	return checks.Remedy{
+		Title: fmt.Sprintf("write %s again by hand; its latest copy, %s, may lack a later change, because %s", x.Path, earlier, x.Outdated),
+		On:    x.Node, Where: effect.Node, Risk: checks.Disruptive,
+	}
 }

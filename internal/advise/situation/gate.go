@@ -46,7 +46,7 @@ func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto
 	} else if x.restartsOnlyAPIServer(*s) {
 		s.Cost.Restarts = cmp.Or(s.Cost.Restarts, "the only API server")
 	}
-	s.Needs = append(s.Needs, x.survivesRestart(*s)...)
+	s.Needs = slices.Concat(s.Needs, x.survivesRestart(*s), x.drainedNode(*s))
 	return recovery.Veto{}, false
 }
 

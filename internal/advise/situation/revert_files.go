@@ -26,7 +26,11 @@ func (x Situation) linkedFiles(p diagnose.Problem) (linked []linkedChange) {
 		if l == unlinked || f.IsPending {
 			continue
 		}
-		if steps := x.replaceSteps(f, p); len(steps) > 0 {
+		steps := x.replaceSteps(f, p)
+		if f.Outdated != nil && l == named { // it has no command, but no other repair can work without the file
+			steps, _ = x.Steps([]checks.Remedy{repair.Replace(f)})
+		}
+		if len(steps) > 0 {
 			linked = append(linked, linkedChange{c, l, steps})
 		}
 	}

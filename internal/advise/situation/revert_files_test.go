@@ -62,3 +62,21 @@ func TestALinkedFileIsRestoredFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutdatedCopyIsNamedButNotRestored(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	lost := filecopy.Change{
+		Node: "cp-1", Version: host.Version{Role: host.Kubelet, Type: host.KubeletFile, Path: "/config.yaml", Missing: true},
+		Good: filecopy.Copy{Source: filecopy.Backup, Description: "/config.yaml.bak"}, Outdated: &host.Trace{Kind: host.RestartTrace, At: now},
+	}
+	v := (&checks.Verdict{Status: checks.Critical}).Observes(condition.ProcessDown).On(condition.Kubelet, "cp-1")
+	problem := diagnose.Problem{Root: checks.Finding(*v), Condition: condition.ProcessDown}
+	restart := advice.Step{Role: checks.Repair}
+	restart.Line.Text = "systemctl restart kubelet"
+	steps, _ := Run{Snapshot: snapshot, ChangedFiles: []filecopy.Change{lost}}.Of(problem.Root).WithSettingReverted([]advice.Step{restart}, problem)
+	const want = "write /config.yaml again by hand; its latest copy, /config.yaml.bak, may lack a later change, because its program was restarted at 2026-03-01 12:00:00 UTC"
+	if got := steps[0]; got.What != want || got.CanBePasted() {
+		t.Errorf("got %q with the command %q", got.What, got.Line.Text)
+	}
+}

@@ -95,27 +95,3 @@ func decrypterOf(value []byte) string {
 	}
 	return fmt.Sprintf("the %s key %s", m[1], m[2])
 }
-
-// podResourcesSocket is created by each kubelet that has accepted its configuration.
-const podResourcesSocket = "/var/lib/kubelet/pod-resources/kubelet.sock"
-
-// bootTime is how long after a boot the start of a service counts as a part of it (a heuristic).
-const bootTime = 5 * time.Minute
-
-// checkNoLaterKubeletRun refuses a copy of the kubelet's configuration if the kubelet was restarted between that copy and the loss
-// of the file. A changed configuration is the usual reason for a restart, and nothing on the node keeps its content.
-func (n *Node) checkNoLaterKubeletRun(saved time.Time) error {
-	socket, err := os.Stat(n.resolve(podResourcesSocket))
-	if err != nil || saved.IsZero() || !socket.ModTime().After(saved) {
-		return nil
-	}
-	started := socket.ModTime()
-	booted := time.Now().Add(-time.Duration(n.found.Uptime) * time.Second)
-	wasReboot := booted.After(saved) && started.After(booted) && started.Sub(booted) < bootTime
-	file, err := os.Stat(n.resolve(n.kubeletConfig))
-	ranWithFault := err == nil && started.After(file.ModTime())
-	if wasReboot || ranWithFault {
-		return nil
-	}
-	return fmt.Errorf("the kubelet was restarted at %s, so it may have run with settings that the earlier copy lacks", started.Format(time.DateTime))
-}

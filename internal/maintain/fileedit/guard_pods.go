@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -47,16 +48,7 @@ func refuseStakes(pods []runningPod, hint string) error {
 
 // kubeletFailsOn reports whether the kubelet is down, with an error that names a setting or its present value.
 func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
-	if e.before[kubelet].ok() {
-		return false
-	}
-	message := strings.ToLower(errorIn(e.node.kubeletLog(ctx)))
-	field := change.Setting[strings.LastIndexByte(change.Setting, '.')+1:]
-	words := []string{field, setup.Phrase(field)}
-	if _, isNumber := setup.Magnitude(change.From); !isNumber && change.From != "true" && change.From != "false" {
-		words = append(words, strings.TrimPrefix(change.From, "unix://"))
-	}
-	return slices.ContainsFunc(words, func(word string) bool { return setup.HasWord(message, strings.ToLower(word)) })
+	return !e.before[kubelet].ok() && restore.ErrorNames(errorIn(e.node.kubeletLog(ctx)), change)
 }
 
 // checkRestart refuses a restart that loses something whichever setting changes.

@@ -6,8 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"path"
-	"slices"
-	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
@@ -104,39 +102,13 @@ func (e *Edit) changesSinceLastRun(d txn.Direction) []setup.Change {
 }
 
 // risksAgainstDefaults guards the content that replaces an unloadable file, if nothing shows what its program last ran with.
-// It leaves out the guards that need an earlier value, and those that every file of kubeadm would fail.
 func (e *Edit) risksAgainstDefaults(program condition.Program, d txn.Direction) (risks []risk) {
 	knowsLastRun := e.mirror != nil || len(e.loaded[!d]) > 0
 	if knowsLastRun || !e.replacesUnloadable(d) {
 		return nil
 	}
-	for _, change := range filesettings.Changes(filesettings.Values{}, e.settings(d)) {
-		change.Minor = e.kubeletMinor
-		r := risk{Change: change, Hazard: setup.HazardOf(program, change), dependents: setup.RowOf(program, change).Dependents}
-		isSetByKubeadm := change.Setting == "cgroupDriver" || change.Setting == "containerRuntimeEndpoint"
-		if r.Harm == setup.Harmless || isSetByKubeadm {
-			continue
-		}
-		switch r.Guard {
-		case setup.Drained:
-			// The kubelet has probably run with the other lines, and all pods are evicted if it stays down.
-			if !e.correctsLineOf(change.Setting) {
-				r.Guard = setup.Warn
-				r.Effect += ", unless it was in effect before"
-			}
-			risks = append(risks, r)
-		case setup.Refuse, setup.UnusedPath, setup.NodesReady, setup.SameStaticPods, setup.TrustsAPIServer:
-			risks = append(risks, r)
-		}
+	for _, r := range restore.RisksAgainstDefaults(program, e.kubeletMinor, e.settings(d), e.effective(!d), e.effective(d)) {
+		risks = append(risks, risk{r.Change, r.Hazard, setup.RowOf(program, r.Change).Dependents})
 	}
 	return risks
-}
-
-// correctsLineOf reports whether the present file has a field, and the edit changes its line.
-func (e *Edit) correctsLineOf(field string) bool {
-	key := field[strings.LastIndexByte(field, '.')+1:]
-	kept := strings.Split(string(e.effective(txn.Forward)), "\n")
-	return slices.ContainsFunc(strings.Split(string(e.effective(txn.Back)), "\n"), func(line string) bool {
-		return setup.HasWord(line, key) && !slices.Contains(kept, line)
-	})
 }

@@ -88,16 +88,16 @@ func TestACorrectedKubeletConfigurationIsGuarded(t *testing.T) {
 }
 
 func TestALostKubeletConfigurationNeedsACopyFromItsLastRun(t *testing.T) {
-	r := newServiceRig(t, podResourcesSocket, "")
+	const socket = "/var/lib/kubelet/pod-resources/kubelet.sock"
+	r := newServiceRig(t, socket, "")
+	r.must(os.Chtimes(r.Root+socket, time.Time{}, time.Now().Add(-time.Minute)))
 	f := replacing(edit.KubeletConfig, "", host.KubeletFile, kubeletFile, r.text(kubeletFile))
 	r.must(os.Remove(r.Root + kubeletFile))
-	n := r.node()
-	n.found.Uptime = time.Hour.Seconds()
-	f.Revert.Replacement.Saved = time.Now().Add(-time.Minute)
-	_, err := n.Plan(t.Context(), f)
-	r.fails(err, "the kubelet was restarted")
-	n.found.Uptime = 30 // the restart was a reboot
-	_, err = n.Plan(t.Context(), f)
+	f.Revert.Replacement.Saved = time.Now().Add(-2 * time.Minute)
+	_, err := r.node().Plan(t.Context(), f)
+	r.fails(err, "its program was restarted")
+	f.Revert.Replacement.Saved = time.Now().Add(-time.Second)
+	_, err = r.node().Plan(t.Context(), f)
 	r.must(err)
 }
 

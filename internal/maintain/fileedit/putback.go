@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -42,7 +41,7 @@ func (e *Edit) planPutBack(ctx context.Context, f *edit.File) error {
 	} else if found {
 		e.Main = broken.Path
 	}
-	text, saved, err := n.readCopy(host.Role(f.Name), e.Copy)
+	text, found, err := n.readCopy(host.Role(f.Name), e.Copy)
 	if err != nil {
 		return err
 	}
@@ -55,7 +54,8 @@ func (e *Edit) planPutBack(ctx context.Context, f *edit.File) error {
 	}
 	e.Running, e.notes = e.Main, []string{"leaves " + e.Copy + " where it is"}
 	r := replacement{file: e.Main, fileType: host.ManifestFile, before: before, after: text}
-	if err := e.narrow(ctx, &r, restore.Request{Role: host.Role(f.Name), Saved: saved}); err != nil {
+	request := restore.Request{Role: found.Role, Saved: found.Modified, LaterChange: putback.LaterChange(n.found, found)}
+	if err := e.narrow(ctx, &r, request); err != nil {
 		return usererr.Hint(fmt.Errorf("%s must not replace %s: %w", e.Copy, e.Main, err), "correct "+e.Main+" by hand")
 	}
 	// Both have been parsed before. Only the copy's data directory is known to be the current one.
@@ -68,31 +68,32 @@ func (e *Edit) planPutBack(ctx context.Context, f *edit.File) error {
 }
 
 // readCopy returns the content of a copy that the node's own search finds, unless it is unsafe to run.
-func (n *Node) readCopy(r host.Role, file string) (text []byte, modified time.Time, err error) {
+func (n *Node) readCopy(r host.Role, file string) (text []byte, found host.ManifestCopy, err error) {
 	copies := n.found.CopiesOf(r)
 	i := slices.IndexFunc(copies, func(c host.ManifestCopy) bool { return c.Path == file })
 	if i < 0 {
-		return nil, modified, usererr.Hint(fmt.Errorf("%s is not among this node's copies of the %s manifest", file, r), "run ktriage doctor again")
+		return nil, found, usererr.Hint(fmt.Errorf("%s is not among this node's copies of the %s manifest", file, r), "run ktriage doctor again")
 	}
-	text, modified, err = trusted.Read(n.resolve(file), n.resolve(unfinished.ConfigDir), maxManifestSize)
+	found = copies[i]
+	text, modified, err := trusted.Read(n.resolve(file), n.resolve(unfinished.ConfigDir), maxManifestSize)
 	if err != nil {
-		return nil, modified, err
+		return nil, found, err
 	}
-	if !modified.Equal(copies[i].Modified) {
-		return nil, modified, fmt.Errorf("%s: %w", file, txn.ErrChanged)
+	if !modified.Equal(found.Modified) {
+		return nil, found, fmt.Errorf("%s: %w", file, txn.ErrChanged)
 	}
 	pod, err := content.ParsePod(text)
 	if err != nil {
-		return nil, modified, fmt.Errorf("%s: %w", file, err)
+		return nil, found, fmt.Errorf("%s: %w", file, err)
 	}
-	obstacle := putback.Obstacle(n.found, copies[i])
+	obstacle := putback.Obstacle(n.found, found)
 	if obstacle == "" && r == host.Etcd {
 		obstacle = n.otherDataVersion(pod)
 	}
 	if obstacle != "" {
-		return nil, modified, usererr.Hint(fmt.Errorf("%s must not be put back: %s", file, obstacle), "correct the copy, and run ktriage doctor again")
+		return nil, found, usererr.Hint(fmt.Errorf("%s must not be put back: %s", file, obstacle), "correct the copy, and run ktriage doctor again")
 	}
-	return text, modified, nil
+	return text, found, nil
 }
 
 // otherDataVersion describes a difference between the minor versions of an etcd pod and of its data, or returns "".

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
@@ -35,7 +36,9 @@ func (e *Edit) planReplace(ctx context.Context, f *edit.File) error {
 		return err
 	}
 	source := f.Revert.Replacement
-	if err := e.narrow(ctx, &r, restore.Request{Role: host.Role(f.Name), Saved: source.Saved, Error: source.Error}); err != nil {
+	request := restore.Request{Role: readerOf(f), Saved: source.Saved, Error: source.Error}
+	request.LaterChange = e.node.tracesOf(request.Role, r).Since(source.Saved)
+	if err := e.narrow(ctx, &r, request); err != nil {
 		return usererr.Hint(fmt.Errorf("%s is not replaced: %w", r.file, err), "correct the file by hand; the earlier content is in "+placeOfCopy(f))
 	}
 	e.Entry.Kind, e.Main, e.Running = journal.Revert, r.file, r.file
@@ -55,6 +58,25 @@ func (e *Edit) planReplace(ctx context.Context, f *edit.File) error {
 		return refuseReplacement(r, err)
 	}
 	return e.addReplacement(f, r)
+}
+
+// readerOf returns the program that reads the file of a replacement.
+func readerOf(f *edit.File) host.Role {
+	switch f.Kind {
+	case edit.KubeletConfig:
+		return host.Kubelet
+	case edit.Service:
+		return unitRoles[f.Name+".service"]
+	}
+	return host.Role(f.Name)
+}
+
+// tracesOf returns the signs that a file was changed before its fault.
+func (n *Node) tracesOf(reader host.Role, r replacement) host.Traces {
+	if r.fileType == host.ManifestFile {
+		return n.found.ManifestTraces(reader)
+	}
+	return machine.Traces(machine.Config{Root: string(n.root)}, host.Version{Role: reader, Type: r.fileType, Path: r.file})
 }
 
 // placeOfCopy says where the operator finds the content that a replacement uses.
@@ -82,9 +104,6 @@ func (e *Edit) narrow(ctx context.Context, r *replacement, request restore.Reque
 	}
 	r.after = result.Text
 	e.notes = append(e.notes, result.Notes...)
-	if r.fileType == host.KubeletFile && result.MayBeOutdated {
-		return e.node.checkNoLaterKubeletRun(request.Saved)
-	}
 	if pod, _ := content.ParsePod(r.after); pod != nil && result.MayBeOutdated {
 		return e.node.checkNoNewerConfiguration(pod, request.Saved)
 	}
@@ -117,7 +136,7 @@ func (n *Node) readReplacement(f *edit.File) (r replacement, err error) {
 	case source.IsRemote:
 		r.after = []byte(source.Text)
 	case source.Backup != "":
-		r.after, _, err = trusted.Read(n.resolve(source.Backup), n.resolve(path.Dir(r.file)), maxManifestSize)
+		r.after, _, err = trusted.Read(n.resolve(source.Backup), n.resolve(n.existingDirectoryOf(r.file)), maxManifestSize)
 	default:
 		format, _ := content.FormatOf(r.fileType)
 		fix, _ := syntaxfix.Correct(format, r.before) // without one, the digest differs
@@ -127,6 +146,15 @@ func (n *Node) readReplacement(f *edit.File) (r replacement, err error) {
 		err = fmt.Errorf("the new content of %s, from %s: %w", r.file, f.Revert.Source, txn.ErrChanged)
 	}
 	return r, err
+}
+
+// existingDirectoryOf returns the directory of a file or, if that was deleted too, the nearest one above it.
+func (n *Node) existingDirectoryOf(file string) string {
+	dir := path.Dir(file)
+	for len(dir) > 1 && !n.root.Exists(dir) {
+		dir = path.Dir(dir)
+	}
+	return dir
 }
 
 func (e *Edit) replaceManifest(f *edit.File, r replacement) error {

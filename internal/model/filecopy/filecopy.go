@@ -4,13 +4,16 @@
 // a file that cannot be parsed. A good version comes from the first of these sources that has one:
 //
 //  1. The file itself, if its syntax error can be corrected in only one way.
-//  2. The last healthy run, unless the node has a newer copy.
+//  2. The last healthy run, unless the node has a newer copy, or the file has changed since on all nodes.
 //  3. A backup beside the file that was made within a day before the edit.
 //  4. The other nodes, if they all have the same content.
 //  5. An older backup.
+//
+// Lost content is not restored from a copy that is older than a [host.Trace] of the file.
 package filecopy
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -43,6 +46,12 @@ type Change struct {
 	Good      Copy
 	// Error is the one with which its program has exited, if any.
 	Error string
+	// Outdated is set if lost content would come from a copy that may lack a later change. The file must then be written by hand.
+	Outdated *host.Trace
+	// NeedsDrain says that the repair is refused while a pod of the node has something to lose.
+	NeedsDrain bool
+
+	recorded string // the digest of the content that the last healthy run saw, if any
 }
 
 // String says what is wrong with the file.
@@ -56,6 +65,14 @@ func (x Change) String() string {
 	return x.Path + " on " + x.Node + " " + state
 }
 
+// Saved returns when the good version was copied or last seen to work. It is zero for a replica or a correction.
+func (x Change) Saved() time.Time {
+	if x.Good.Source == Backup && x.Backup != nil {
+		return x.Backup.Saved
+	}
+	return x.Good.Healthy
+}
+
 // A Copy is a good version of a file.
 type Copy struct {
 	Source Source
@@ -64,6 +81,8 @@ type Copy struct {
 	Description string
 	Nodes       []string  // the replicas that have it
 	Healthy     time.Time // when the last healthy run saw it
+
+	written time.Time // on one of the replicas
 }
 
 // A Node is what a run saw of one node's files.
@@ -101,7 +120,7 @@ func (all Nodes) Text(digest string) (string, bool) {
 func (all Nodes) Parts() (parts []healthy.Part) {
 	for _, n := range all {
 		for _, v := range n.Files.Versions {
-			if _, hasText := n.Files.Text(v.Digest); hasText && n.hasLoaded(v) {
+			if _, hasText := n.Files.Text(v.Digest); hasText && !v.IsFaulty() && n.hasLoaded(v) {
 				parts = append(parts, healthy.Part{
 					Kind: string(v.Role), Name: n.Node.Name, Aspect: "the content of " + v.Path, Changed: v.Modified,
 					File: healthy.File{Path: v.Path, Type: string(v.Type), Digest: v.Digest},
@@ -138,14 +157,19 @@ func (all Nodes) Changes(record *healthy.Record) (changes []Change) {
 			if m, _ := n.Node.Manifest(v.Role); m.Path == v.Path && m.Broken != "" { // a truncated manifest can be valid YAML
 				v.Invalid = true
 			}
+			if v.Type == host.ManifestFile {
+				v.Traces = n.Node.ManifestTraces(v.Role)
+			}
 			good := all.goodVersion(n, v, record)
 			if good.Source == 0 || good.Digest == v.Digest {
 				continue
 			}
 			service, _ := n.Files.SetupOf(v.Role)
-			changes = append(changes, Change{
-				Node: n.Node.Name, Unit: service.Unit, Version: v, Good: good, IsPending: n.predates(v), Error: n.lastError(v.Role),
-			})
+			x := Change{Node: n.Node.Name, Unit: service.Unit, Version: v, Good: good, IsPending: n.predates(v), Error: n.lastError(v.Role)}
+			if p := recorded(record, n.Node.Name, v.Path); p != nil {
+				x.recorded = p.File.Digest
+			}
+			changes = append(changes, x)
 		}
 	}
 	return changes
@@ -166,20 +190,11 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 	}
 	// A runtime works without a configuration, and removing the package's is a common step of an installation.
 	isOptional := v.Missing && v.Type == host.RuntimeFile
-	var backup Copy
-	if v.Backup != nil {
-		backup = Copy{Source: Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}
-	}
 	if p := recorded(record, n.Node.Name, v.Path); p != nil {
 		// A healthy run records neither of these states, so the record goes on carrying the content from before.
 		isOutdated := (isOptional || v.HasCredential) && record.SeenAt(p).Before(n.lastRecorded(record))
-		hasNewerBackup := v.Backup != nil && v.Backup.Saved.After(record.SeenAt(p)) && v.Backup.Digest != p.File.Digest
-		switch {
-		case isOutdated, n.isSuperseded(v, p, record):
-		case hasNewerBackup && v.IsFaulty(): // that of a valid file may be from a failed attempt to repair it
-			return backup
-		default:
-			return Copy{Source: Record, Digest: p.File.Digest, Healthy: record.SeenAt(p)}
+		if !isOutdated && !n.isSuperseded(v, p, record) {
+			return all.recordedOrNewer(n, v, p, record.SeenAt(p))
 		}
 	}
 	if isOptional && (v.Backup == nil || n.at.Sub(v.Backup.Saved) > recent) {
@@ -189,12 +204,38 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 		return Copy{}
 	}
 	if v.Backup != nil && v.Modified.Sub(v.Backup.Saved) < recent {
-		return backup
+		return backupOf(v)
 	}
 	if shared := all.onReplicas(n, v); shared.Source != 0 {
 		return shared
 	}
-	return backup
+	return backupOf(v)
+}
+
+func backupOf(v host.Version) Copy {
+	if v.Backup == nil {
+		return Copy{}
+	}
+	return Copy{Source: Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}
+}
+
+// recordedOrNewer returns the content that a healthy run saw at some time, unless another source has what the file held later.
+func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, seen time.Time) Copy {
+	mayHaveChanged := v.Traces.Since(seen) != nil
+	if b := v.Backup; b != nil && b.Saved.After(seen) {
+		hasEarlierContent := !b.Modified.IsZero() && b.Modified.Before(p.Changed) // an old copy that was moved
+		// The backup of a valid file may be from a failed attempt to repair it.
+		hasLaterContent := b.Digest != p.File.Digest && (v.IsFaulty() || v.IsLost())
+		followsChange := mayHaveChanged && v.Traces.Since(b.Saved) == nil
+		if !hasEarlierContent && (hasLaterContent || followsChange) {
+			return backupOf(v)
+		}
+	}
+	// The operator has made the same change on the other nodes, on which it works.
+	if shared := all.onReplicas(n, v); mayHaveChanged && shared.Digest != p.File.Digest && shared.written.After(seen) {
+		return shared
+	}
+	return Copy{Source: Record, Digest: p.File.Digest, Healthy: seen}
 }
 
 func recorded(record *healthy.Record, node, path string) *healthy.Part {
@@ -219,7 +260,7 @@ func (n Node) deleted(record *healthy.Record) (versions []host.Version) {
 		v := host.Version{Role: host.Role(p.Kind), Type: host.FileType(p.File.Type), Path: p.File.Path, Missing: true}
 		isListed := slices.ContainsFunc(n.Files.Versions, func(x host.Version) bool { return x.Path == v.Path })
 		if !isListed && record.SeenAt(&p).Equal(last) && n.lacks(v) {
-			versions = append(versions, v)
+			versions = append(versions, n.withDirectory(v))
 		}
 	}
 	// An environment file is listed only while a unit or drop-in names it, so it seems to disappear with them.
@@ -228,6 +269,21 @@ func (n Node) deleted(record *healthy.Record) (versions []host.Version) {
 		mayHaveNamedIt := func(x host.Version) bool { return x.Role == v.Role && x.Type == host.UnitFile && !isEnvironmentFile(x) }
 		return isEnvironmentFile(v) && slices.ContainsFunc(deleted, mayHaveNamedIt)
 	})
+}
+
+// withDirectory adds the traces and the newest copy of a deleted file, which the node knows only for its directory.
+func (n Node) withDirectory(v host.Version) host.Version {
+	stem := strings.TrimSuffix(path.Base(v.Path), path.Ext(v.Path))
+	for _, dir := range n.Files.Directories {
+		if dir.Role != v.Role || dir.Path != path.Dir(v.Path) {
+			continue
+		}
+		v.Traces = dir.Traces
+		if i := slices.IndexFunc(dir.Copies, func(c host.VersionBackup) bool { return strings.HasPrefix(path.Base(c.Path), stem+".") }); i >= 0 {
+			v.Backup = &dir.Copies[i]
+		}
+	}
+	return v
 }
 
 func isEnvironmentFile(v host.Version) bool {
@@ -277,7 +333,7 @@ func (all Nodes) onReplicas(n Node, v host.Version) (shared Copy) {
 		if theirs.Invalid || theirs.HasCredential || !isOlder || !other.hasLoaded(theirs) || (shared.Digest != "" && theirs.Digest != shared.Digest) {
 			return Copy{}
 		}
-		shared = Copy{Source: Replica, Digest: theirs.Digest, Nodes: append(shared.Nodes, other.Node.Name)}
+		shared = Copy{Source: Replica, Digest: theirs.Digest, Nodes: append(shared.Nodes, other.Node.Name), written: theirs.Modified}
 	}
 	isNotCopied := v.Missing && v.Type == host.ComponentFile
 	if v.Type == host.ManifestFile || (len(shared.Nodes) < 2 && !isNotCopied) {

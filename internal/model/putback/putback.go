@@ -37,8 +37,21 @@ func Obstacle(n host.Node, c host.ManifestCopy) string {
 		return c.Data.WAL + " has no WAL file, so etcd would start without its data"
 	case c.Data.Newer != "":
 		return fmt.Sprintf("etcd would start on %s, but %s was written later", c.Data.WAL, c.Data.Newer)
+	case isLost(n, c.Role) && LaterChange(n, c) != nil: // the other components' mirror pods can be read from etcd
+		return "it may lack a later change of the manifest: " + LaterChange(n, c).String()
 	}
 	return ""
+}
+
+// isLost reports whether a manifest is missing or empty. Otherwise only its faulty lines may have to come from a copy.
+func isLost(n host.Node, r host.Role) bool {
+	m, exists := n.Manifest(r)
+	return !exists || m.Broken == host.ParseManifest(m.Path, nil).Broken
+}
+
+// LaterChange returns a trace of a change of the manifest after a copy was made, or nil.
+func LaterChange(n host.Node, c host.ManifestCopy) *host.Trace {
+	return n.ManifestTraces(c.Role).Since(c.Saved)
 }
 
 // VersionObstacle says why a component's image does not fit the node's minor version, or returns "".

@@ -83,7 +83,8 @@ func (r Request) findSyntaxError(c comparison) selection {
 	return c.only(candidates)
 }
 
-// findRejectedSetting returns the rows that the program's error names. Otherwise it returns a lost end or the only difference.
+// findRejectedSetting returns the rows that the program's error names. Otherwise it returns a lost end or, unless the
+// error is about something else, the only difference.
 func (r Request) findRejectedSetting(c comparison) selection {
 	all := c.differences()
 	message, _, _ := strings.Cut(r.Error, "supported values")
@@ -111,6 +112,9 @@ func (r Request) findRejectedSetting(c comparison) selection {
 		return end
 	}
 	if len(all) == 0 || slices.ContainsFunc(all, func(rows selection) bool { return !slices.Contains(all[0], rows[0]) }) {
+		return nil
+	}
+	if r.Error != "" && !c[all[0][0]].isMissing() { // the program fails on something else, and the edit may have worked
 		return nil
 	}
 	return c.only(all[:1])

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
 )
 
@@ -22,12 +23,21 @@ type Request struct {
 	// Copy is a valid earlier content. Saved is when it was made or last seen to work, and may be zero.
 	Copy  []byte
 	Saved time.Time
+	// LaterChange is set if the file may have been changed between the copy and the fault.
+	LaterChange *host.Trace
 	// Error is the last error of the program that reads the file, if it is known.
 	Error string
 	// Node and Mirror show what a static pod last ran with. Mirror may be nil.
 	Node   host.Node
 	Mirror *Mirror
+	// IsPathInUse reports whether a change lets the program write to a path that holds something else. It is nil away from the node.
+	IsPathInUse func(setup.Change) bool
 }
+
+// An OutdatedError says that lost content would come from a copy that may lack a later change.
+type OutdatedError struct{ host.Trace }
+
+func (e OutdatedError) Error() string { return "the copy may lack a later change: " + e.Trace.String() }
 
 // A Result is the new content of a file.
 type Result struct {
@@ -52,6 +62,9 @@ func Plan(r Request) (Result, error) {
 	if err != nil {
 		// A setting that must stay is the more useful reason.
 		return Result{}, cmp.Or(r.checkKept(r.Copy), err)
+	}
+	if result.MayBeOutdated && r.LaterChange != nil {
+		return Result{}, OutdatedError{*r.LaterChange}
 	}
 	if result.MayBeOutdated {
 		result.Notes = append(result.Notes, "WARNING: ktriage cannot tell whether the missing content was changed after the copy was made; any such change is lost")
