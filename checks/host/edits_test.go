@@ -75,6 +75,30 @@ func TestTheRunningManifestIsKept(t *testing.T) {
 	}
 }
 
+func TestARunningBackupDoesNotReplaceTheEditedManifest(t *testing.T) {
+	file := func(name, tag string, flags ...string) host.Manifest {
+		return host.Manifest{
+			Path: "/etc/kubernetes/manifests/" + name, Role: host.APIServer, Pod: "kube-apiserver", Image: "kube-apiserver:" + tag,
+			Args: append([]string{"kube-apiserver"}, flags...),
+		}
+	}
+	original := file("kube-apiserver.yaml", "v1.34.3", "--max-requests-inflight=800")
+	const keepsOriginal, keepsCopy = "--remove-copy kube-apiserver.bak --discard-running", "--remove-copy kube-apiserver.yaml"
+	for name, tt := range map[string]struct {
+		running host.Manifest
+		want    string
+	}{
+		"it lacks an edit":     {file("kube-apiserver.bak", "v1.34.3"), keepsOriginal},
+		"it has a protection":  {file("kube-apiserver.bak", "v1.34.3", "--audit-policy-file=/a"), keepsCopy},
+		"it has a newer image": {file("kube-apiserver.bak", "v1.34.4"), keepsCopy},
+	} {
+		n := host.Node{Manifests: []host.Manifest{original, tt.running}, Processes: []host.Process{{Role: host.APIServer, Args: tt.running.Args}}}
+		if _, got := edits(t, ManifestDuplicate, n, host.Files{}); len(got) != 2 || !strings.HasSuffix(got[0], tt.want) {
+			t.Errorf("%s: got %q, want %q first", name, got, tt.want)
+		}
+	}
+}
+
 func TestOnlyTheNodesOwnAddressIsEdited(t *testing.T) {
 	const vip, set = "10.0.0.9:8443", " kubeconfig kubelet --set-server https://"
 	for name, c := range map[string]struct {

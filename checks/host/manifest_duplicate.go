@@ -85,9 +85,14 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		keep := keepOnly(running, ms)
 		keep.Title += "; an upgrade will not update a manifest named " + other
 		keep.If, keep.Cost.GivesUp = "the running settings are the right ones", "the settings of "+name
-		remedies = []checks.Remedy{keep, discardCopies(ms, "the running settings of "+other)}
-		if running.Role == host.Etcd && slices.ContainsFunc(changes, isOfData) {
-			remedies = remedies[:1] // ktriage fix does not move a running etcd to other data
+		discard := discardCopies(ms, "the running settings of "+other)
+		switch {
+		case running.Role == host.Etcd && slices.ContainsFunc(changes, isOfData):
+			remedies = []checks.Remedy{keep} // ktriage fix does not move a running etcd to other data
+		case hasWhatMustStay(running, original):
+			remedies = []checks.Remedy{keep, discard}
+		default: // the copy is usually a backup, which hides the edits and upgrades of the original
+			remedies = []checks.Remedy{discard, keep}
 		}
 	default:
 		remedies = []checks.Remedy{discardCopies(ms, "the settings of a copy, which may be the one that runs")}
@@ -136,6 +141,19 @@ func isSafeToDrop(copied, original host.Manifest, flag string) bool {
 	name := strings.TrimPrefix(flag, "--")
 	back := setup.Change{Setting: flag, From: cmdline.Values(copied.Args)[name], To: cmdline.Values(original.Args)[name]}
 	return setup.IsSafeToRevert(condition.Program(original.Role), back)
+}
+
+// hasWhatMustStay reports whether a copy has a newer image than the original, a protection, or a value on which data may depend.
+func hasWhatMustStay(copied, original host.Manifest) bool {
+	program := condition.Program(original.Role)
+	from, to := cmdline.Values(copied.Args), cmdline.Values(original.Args)
+	for name, value := range from {
+		change := setup.Change{Setting: "--" + name, From: value, To: to[name]}
+		if value != to[name] && (setup.ProtectionLost(program, change) != "" || !setup.IsSafeToRevert(program, change)) {
+			return true
+		}
+	}
+	return setup.IsDowngrade(copied.Image, original.Image)
 }
 
 // isOfData reports whether one of the differences between etcd's manifests can select other data.
