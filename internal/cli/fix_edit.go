@@ -86,6 +86,7 @@ var changeUsage = map[edit.Op]string{
 	edit.Untab:          "replace the tabs that indent lines",
 	edit.RemoveCopy:     "move out a `FILE` of the manifests directory that defines the same pod",
 	edit.DiscardRunning: "let --remove-copy remove the running file, although the other differs",
+	edit.UseData:        "start a sole etcd whose --data-dir is on no volume on the data in this `DIRECTORY`",
 	edit.SetServer:      "set the `URL` of the current cluster",
 	edit.Set:            "set a field to a YAML value: `PATH=VALUE`",
 	edit.Remove:         "remove the field or list item at `PATH`",

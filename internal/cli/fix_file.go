@@ -40,7 +40,7 @@ define the same pod are moved out of the directory.
   ktriage fix manifest etcd --remove-limit memory --dry-run`,
 		ValidArgs: []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"},
 	}, edit.SetFlag, edit.RemoveFlag, edit.RenameFlag, edit.SetGate, edit.RemoveGate, edit.SetImage, edit.SetLimit,
-		edit.RemoveLimit, edit.Mount, edit.Untab, edit.RemoveCopy, edit.DiscardRunning)
+		edit.RemoveLimit, edit.Mount, edit.Untab, edit.RemoveCopy, edit.DiscardRunning, edit.UseData)
 }
 
 func (a *app) fixKubeconfig() *cobra.Command {

@@ -90,6 +90,9 @@ const (
 // DiscardRunning lets RemoveCopy remove the file that the kubelet runs, although the other one differs.
 const DiscardRunning Op = "discard-running"
 
+// UseData starts the only etcd member on the data in Name, a directory of the node, if its --data-dir is on no volume.
+const UseData Op = "use-data"
+
 // SetServer sets the server of a kubeconfig's current cluster to Name.
 const SetServer Op = "set-server"
 

@@ -21,7 +21,7 @@ func TestTheFirstRepairUndoesAProcedure(t *testing.T) {
 		"cluster-cidr":         {checks.Critical, "set --cluster-cidr=10.244.0.0/16", "ktriage fix manifest kube-controller-manager"},
 		"coredns-restarted":    {checks.Warning, `correct "proxy" to "forward"`, "ktriage fix revert "},
 		"copy-is-started":      {checks.Critical, "keep kube-apiserver.yaml", "--remove-copy kube-apiserver.yaml.bak --discard-running"},
-		"data-dir-not-mounted": {checks.Critical, "start etcd on the data in /var/lib/etcd: ", "s|--data-dir=/var/lib/etcd-restored$|--data-dir=/var/lib/etcd|"},
+		"data-dir-not-mounted": {checks.Critical, "start etcd on the data in /var/lib/etcd: ", "ktriage fix manifest etcd --use-data /var/lib/etcd --allow-single-member"},
 		"signing-key":          {checks.Critical, "add the public key of /root/pki.bak/sa.pub on cp-1", "ktriage fix revert "},
 		"lost-endpoint":        {checks.Critical, "10.88.0.11, 10.88.0.1,", "ktriage fix revert "},
 		"drop-in-deleted":      {checks.Critical, "restore /usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf", "ktriage fix revert "},

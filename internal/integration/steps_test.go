@@ -18,11 +18,11 @@ import (
 func TestStepsOfEveryCapture(t *testing.T) {
 	t.Parallel()
 	nodeTool := regexp.MustCompile(`^(crictl|journalctl|systemctl|kubeadm|vi|cp|mv|mount|ls|grep|ktriage doctor --node)\b`)
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range everyCapture(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report
-			judgeRecording(t, recordingsDir+name+".tar.gz", &r)
+			judgeRecording(t, captureFile(name), &r)
 			readsFail := slices.Contains(report.FunctionsIn(r.Functions, function.Fails), function.Read.Label())
 			for _, p := range r.Problems {
 				steps, roles := p.Steps(), ""

@@ -106,6 +106,7 @@
 //   - A running static pod is edited only if etcd's data is on a hostPath volume. A pod outside the control plane must have
 //     no files in an emptyDir.
 //   - Eviction is made faster, as by --node-eviction-rate, only if all nodes are Ready.
+//   - --use-data moves a sole etcd member to a directory with a database and a WAL, if its data directory is on no volume.
 //   - A few changes are always refused. Examples are --unsafe-no-fsync, --etcd-servers-overrides for more than Events, and
 //     a --node-monitor-grace-period below 20 seconds.
 //

@@ -100,6 +100,9 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 	n := e.node
 	switch readers := e.readers(v); {
 	case e.Kind == edit.Manifest:
+		if d == txn.Back && e.undo && !e.unfinished && e.bringsDataBack() {
+			return errors.New("the previous manifest would start etcd with an empty database, and the kubelets would delete their pods")
+		}
 		err = n.checkStart(e.pod(d))
 		for _, it := range e.Entry.Items {
 			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running && !e.staysOut(it) { // the kubelet may run any copy
@@ -147,13 +150,15 @@ func (e *Edit) staysOut(it journal.Item) bool {
 func (n *Node) checkData(pod *content.Pod) error {
 	dir := pod.OnNode(cmp.Or(setting(pod, "wal-dir"), path.Join(setting(pod, "data-dir"), "member/wal")))
 	files, err := os.ReadDir(n.resolve(dir))
-	hasWAL := slices.ContainsFunc(files, func(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" })
+	hasWAL := slices.ContainsFunc(files, isWAL)
 	if dir == "" || hasWAL || err != nil && !errors.Is(err, fs.ErrNotExist) || setting(pod, "initial-cluster-state") == "existing" {
 		return nil
 	}
 	return usererr.Hint(fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file", pod.Name, dir),
 		"ktriage doctor on this node shows how to recover the member")
 }
+
+func isWAL(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" }
 
 // A member is as etcd's peer port lists it.
 type member struct {

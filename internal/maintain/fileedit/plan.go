@@ -66,6 +66,8 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 		plan = e.planCredentials
 	case putsBack(f):
 		plan, e.Entry.Program = e.planPutBack, f.Name
+	case usesData(f):
+		plan, e.Entry.Program = e.planUseData, f.Name
 	case f.Kind == edit.Manifest:
 		plan, e.Entry.Program = e.planManifest, f.Name
 	case e.Entry.Target == n.kubelet || e.Entry.Target == n.kubeletConfig:

@@ -34,6 +34,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	if down := e.cannotStartPods(); e.Copy != "" && down != "" {
 		return notVerified("static pods cannot start or stop yet: " + down)
 	}
+	if d == txn.Forward && e.bringsDataBack() {
+		return e.verifyDataIsBack(ctx)
+	}
 	if d == txn.Forward && (e.restartsKubelet() || e.restartsRuntime()) && e.before[kubelet].ok() {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, maxKubeletOutage)
