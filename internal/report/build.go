@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
@@ -74,8 +75,9 @@ type Run struct {
 	Own          map[checks.ID]bool // the checks that the configuration brought along
 
 	// These are set once the functions are assessed.
-	readsFail bool
-	noKubelet []string
+	readsFail  bool
+	noKubelet  []string
+	loneMember *situation.LoneMember
 }
 
 // Facts are those that the report itself reads, for its header.
@@ -110,6 +112,7 @@ func New(r Run) *Report {
 	}
 	rep.Status, rep.Functions = status(r.Findings, d), d.Functions(observed) // a suppression repairs no function
 	r.readsFail, r.noKubelet = readsFail(rep.Functions, observed), unreachableKubelets(rep.Functions)
+	r.loneMember = situation.FindLoneMember(append(r.views(), r.Snapshot), observed)
 	explained := map[string]bool{}
 	for _, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])

@@ -66,7 +66,7 @@ func (r Run) situation(f checks.Finding, all []checks.Finding) situation.Situati
 		Snapshot: r.Snapshot, NodeViews: r.views(), Findings: all, Kind: distribution(r), Connection: r.Connection,
 		Merged: r.Views != nil, NoHosts: r.NoHosts, Logins: r.Logins, Access: on,
 		LogsRead:     unread == nil || len(r.viewpoints()) > 0, // each node has read its own
-		ChangedFiles: r.ChangedFiles, ReadsFail: r.readsFail, NoKubelet: r.noKubelet,
+		ChangedFiles: r.ChangedFiles, ReadsFail: r.readsFail, NoKubelet: r.noKubelet, LoneMember: r.loneMember,
 	}.Of(f)
 }
 

@@ -37,6 +37,16 @@ func withoutManualForms(steps []advice.Step, withheld []withheldStep) (kept []ad
 	return kept
 }
 
+// withoutBareRestore removes the advice to restore a snapshot if it has no command, and a step with the same conditions has one.
+func withoutBareRestore(steps []advice.Step) []advice.Step {
+	return slices.DeleteFunc(slices.Clone(steps), func(bare advice.Step) bool {
+		hasCommand := func(s advice.Step) bool {
+			return s.Line.Text != "" && sameRepair(s, bare) && slices.Equal(s.Needs, bare.Needs)
+		}
+		return bare.Line.Effect == effect.Restore && bare.Line.Text == "" && slices.ContainsFunc(steps, hasCommand)
+	})
+}
+
 // vetoesToReport lists each veto once. It leaves out one against the manual form of a repair whose recipe is suggested,
 // which would read as advice against that step.
 func vetoesToReport(steps []advice.Step, withheld []withheldStep) (vetoes []recovery.Veto) {

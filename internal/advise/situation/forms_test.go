@@ -28,3 +28,15 @@ func TestTheFormsOfARepairAgree(t *testing.T) {
 		t.Errorf("without the recipe: got %+v, want the veto against the manual form", got)
 	}
 }
+
+func TestARestoreWithoutACommandGivesWayToTheRunbook(t *testing.T) {
+	var runbook, bare advice.Step
+	runbook.Line.Effect, runbook.Line.Text = effect.Restore, "ktriage etcd restore-runbook"
+	bare.Line.Effect = effect.Restore
+	if got := withoutBareRestore([]advice.Step{runbook, bare}); len(got) != 1 || got[0].Line.Text == "" {
+		t.Errorf("got %+v, want only the runbook", got)
+	}
+	if got := withoutBareRestore([]advice.Step{bare}); len(got) != 1 {
+		t.Errorf("got %+v, want the only step", got)
+	}
+}

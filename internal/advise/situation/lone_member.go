@@ -1,7 +1,6 @@
 package situation
 
 import (
-	"net"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -10,22 +9,28 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
-// loneMember returns the node of an etcd member that gave no member list, if nothing points to another member.
+// A LoneMember is an etcd member whose node points to no other member.
+type LoneMember struct {
+	IsStopped bool
+}
+
+// FindLoneMember returns the only member that some snapshots and their findings show, or nil.
 // The first node of a larger cluster also lists only itself, but its API stays reachable through a load balancer.
-func (x Situation) loneMember(e recovery.RunEvidence) (node host.Node, found bool) {
-	if e.Members > 1 || e.Quorum != "" || etcd.MarkedStore(x.Finding.Marks) != "" {
-		return node, false
-	}
-	isAPIDown := slices.ContainsFunc(x.Findings, func(f checks.Finding) bool {
+func FindLoneMember(views []*collectors.Snapshot, findings []checks.Finding) *LoneMember {
+	isAPIDown := slices.ContainsFunc(findings, func(f checks.Finding) bool {
 		isDown := f.Observation.Kind == condition.ProcessDown && f.Status.Bad() && !f.Observation.Logged
 		return isDown && f.Target.Component == collectors.APIServer
 	})
-	for _, view := range append(slices.Clone(x.NodeViews), x.Snapshot) {
+	var member *LoneMember
+	var name string
+	for _, view := range views {
 		if record, _ := healthy.Given.One(view); hadSeveralMembers(record) {
-			return node, false
+			return nil
 		}
 		n, gap := host.Nodes.One(view)
 		if gap != nil || !n.HasEtcd() {
@@ -33,15 +38,26 @@ func (x Situation) loneMember(e recovery.RunEvidence) (node host.Node, found boo
 		}
 		peers, _ := host.Peers.One(view)
 		files, _ := host.Named.One(view)
-		isOwnEndpoint := files.Endpoint == net.JoinHostPort(n.Advertised(), n.Port())
-		namesOthers := len(peers) > 0 || !listsOneMember(n.Flag(host.Etcd, "initial-cluster", ""))
-		isSecondNode := found && n.Name != node.Name
-		if namesOthers || isSecondNode || (!isOwnEndpoint && !isAPIDown) {
-			return node, false
+		listsItself := n.Flag(host.Etcd, "initial-cluster", "") != ""
+		isSecondNode := member != nil && n.Name != name
+		mayHaveLoadBalancer := !staticetcd.IsOwnEndpoint(n, files) && !isAPIDown
+		if !listsItself || staticetcd.NamesOtherMembers(n, peers) || isSecondNode || mayHaveLoadBalancer {
+			return nil
 		}
-		node, found = n, true
+		member = &LoneMember{IsStopped: len(n.Of(host.Etcd)) == 0}
+		name = n.Name
 	}
-	return node, found
+	return member
+}
+
+// isAboutLoneMember reports whether the finding's etcd is the run's lone member, and gave no member list.
+func (x Situation) isAboutLoneMember(e recovery.RunEvidence) bool {
+	return x.LoneMember != nil && e.Members <= 1 && e.Quorum == "" && etcd.MarkedStore(x.Finding.Marks) == ""
+}
+
+// comparesMembers reports whether a step only compares the hashes of the members' data.
+func comparesMembers(s advice.Step) bool {
+	return len(s.Line.Calls) == 1 && s.Line.Calls[0].Is("etcd", "status") && s.Line.Calls[0].Has("hash")
 }
 
 // hadSeveralMembers reports whether a healthy run saw more than one etcd. The record may be nil.

@@ -29,7 +29,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/model/advice"
@@ -61,6 +60,8 @@ type Run struct {
 	NoKubelet []string
 	// ChangedFiles are the configuration files that have a good version.
 	ChangedFiles []filecopy.Change
+	// LoneMember is the result of [FindLoneMember].
+	LoneMember *LoneMember
 }
 
 // A Situation is a finding in its run.
@@ -93,8 +94,8 @@ func (x Situation) Edits() []checks.Remedy {
 // Steps returns the steps for the remedies that the evidence allows, and why it withholds the others.
 func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []recovery.Veto) {
 	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
-	if node, isAlone := x.loneMember(e); isAlone {
-		e.Alone, e.Stopped = true, len(node.Of(host.Etcd)) == 0
+	if x.isAboutLoneMember(e) {
+		e.Alone, e.Stopped = true, x.LoneMember.IsStopped
 	}
 	known := decided(x.Snapshot, x.Finding, e)
 	var withheld []withheldStep
@@ -106,6 +107,9 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []reco
 			r.When = ""
 		}
 		s, ok := x.Step(r)
+		if e.Alone && comparesMembers(s) {
+			continue
+		}
 		if ok = ok && (holds || !sure) && (begun || !r.Then); ok {
 			if v, vetoed := x.review(&s, e); vetoed {
 				withheld = append(withheld, withheldStep{s, v})
@@ -127,7 +131,7 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []reco
 			begun = ok
 		}
 	}
-	steps = withoutManualForms(steps, withheld)
+	steps = withoutBareRestore(withoutManualForms(steps, withheld))
 	vetoes = vetoesToReport(steps, withheld)
 	if x.At.Kind.Managed() && len(rs) > 0 && len(steps) == 0 {
 		steps = append(steps, x.supportStep())
