@@ -136,12 +136,6 @@ func (i *Instance) hasAddress(value string) bool {
 	return slices.ContainsFunc(i.own, func(a string) bool { return a != i.Node && setup.HasWord(value, a) })
 }
 
-// WasUpgraded reports whether a program on a node has another version than in the last healthy run, of which there must be one.
-func (f Fleet) WasUpgraded(p condition.Program, node string, s Stored) bool {
-	i := f.Find(p, node)
-	return i != nil && f.upgradedSinceRecord(i, s)
-}
-
 // upgradedSinceRecord reports whether an instance has another version than in the last healthy run, of which there must be one.
 func (f Fleet) upgradedSinceRecord(i *Instance, s Stored) bool {
 	return f.upgraded(i, s.Healthy) || (i.Program == condition.Kubelet && slices.Contains(s.Upgraded, i.Node))
