@@ -9,9 +9,12 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
@@ -123,13 +126,34 @@ func (p patient) dropGate(gate string) checks.Remedy {
 	return p.edit("remove "+gate+" from --feature-gates", edit.Change{Op: edit.RemoveGate, Name: gate})
 }
 
-// restoreFlag gives a flag with an invalid value the one that the healthy replicas have.
-func (p patient) restoreFlag(name string) checks.Remedy {
+// restoreFlag gives a flag with an invalid value the one that the healthy replicas have. errors are those of the pod.
+func (p patient) restoreFlag(name, errors string) checks.Remedy {
 	value := agreed(p.replicas, func(q pod) string { return q.flags[name] })
 	if old, set := p.flags[name]; !set || old == value || !plain(name, value) || ownValue().MatchString(name) {
 		return checks.Remedy{}
 	}
-	return borrowing(name, p.edit(fmt.Sprintf("set --%s=%s, as on %s", name, value, p.replicas[0].node), setFlag(name, value)))
+	return borrowing(name, p.likeReplicas(name, value, errors, fmt.Sprintf("set --%s=%s, as on %s", name, value, p.replicas[0].node)))
+}
+
+// likeReplicas gives a flag the replicas' value, which is empty if they lack it. A list keeps the entries that are not at fault.
+func (p patient) likeReplicas(name, value, errors, title string) checks.Remedy {
+	x := sibling.Change{Program: condition.Program(p.component)}
+	x.Difference = sibling.Difference{Name: "--" + name, Value: p.flags[name], Others: value}
+	x.List = setup.RepairOfList(x.Forward(), errors)
+	x = restored(x)
+	if len(x.List.Undecided) > 0 || setup.Opens(x.Program, x.Back(), func(flag string) string { return p.flags[flag] }) {
+		return checks.Remedy{}
+	}
+	if len(x.List.Edits) > 0 {
+		title = restoringEntries(x)
+	}
+	change := setFlag(name, x.Others)
+	if x.Others == "" {
+		change = removeFlag(name)
+	}
+	r := p.edit(title, change)
+	r.Cost.GivesUp = lossOf(x)
+	return r
 }
 
 // ownValue matches the flags whose value belongs to one node.
@@ -137,7 +161,7 @@ var ownValue = lazyregexp.New(`address|urls|^name$|^initial-|^etcd-servers|hostn
 
 // align undoes the only difference between the flags of a pod that rejects its configuration and those of its
 // healthy replicas. It drops no flag that security or stored data may depend on.
-func (p patient) align() checks.Remedy {
+func (p patient) align(errors string) checks.Remedy {
 	var odd []string
 	for _, name := range p.flagNames() {
 		same := slices.ContainsFunc(p.replicas, func(q pod) bool { v, set := q.flags[name]; return set && v == p.flags[name] })
@@ -150,12 +174,12 @@ func (p patient) align() checks.Remedy {
 	}
 	name := odd[0]
 	if slices.ContainsFunc(p.replicas, func(q pod) bool { _, set := q.flags[name]; return set }) {
-		return p.restoreFlag(name)
+		return p.restoreFlag(name, errors)
 	}
 	if weighty().MatchString(name) || stateful(name) {
 		return checks.Remedy{}
 	}
-	return p.edit("remove --"+name+", which the healthy replicas do not have", removeFlag(name))
+	return p.likeReplicas(name, "", errors, "remove --"+name+", which the healthy replicas do not have")
 }
 
 func stateful(name string) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -74,7 +75,7 @@ func (p patient) repair(f checks.Finding) checks.Remedy {
 	case value(condition.RejectedGate) != "":
 		return p.dropGate(value(condition.RejectedGate))
 	case value(condition.InvalidFlag) != "" && is(condition.ConfigInvalid):
-		return p.restoreFlag(value(condition.InvalidFlag))
+		return p.restoreFlag(value(condition.InvalidFlag), setup.MentionsOf(f).String())
 	case value(condition.MissingFile) != "":
 		return p.missingFile(value(condition.MissingFile), value(graph.SimilarFile))
 	case waitsForAudit(f):
@@ -96,7 +97,7 @@ func (p patient) repair(f checks.Finding) checks.Remedy {
 	case is(condition.CertUntrusted) && f.Observation.Logged:
 		return p.trustClusterCA()
 	case is(condition.ConfigInvalid):
-		return p.align()
+		return p.align(setup.MentionsOf(f).String())
 	}
 	return checks.Remedy{}
 }

@@ -15,8 +15,8 @@ import (
 
 // needsItsPlugins reports whether the undo of a takes away the configuration of admission plugins that b turned on.
 // The opposite undo leaves the file in place, because it may configure older plugins too.
-func needsItsPlugins(a, b string) bool {
-	return a == "--admission-control-config-file" && b == "--enable-admission-plugins"
+func needsItsPlugins(a, b sibling.Change) bool {
+	return a.Name == "--admission-control-config-file" && b.Name == "--enable-admission-plugins" && !setup.AddsOnlyPlainPlugins(b.Forward())
 }
 
 // wouldOverlap reports whether the undo of x alone would leave an admission plugin both enabled and disabled.
@@ -39,7 +39,7 @@ func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
 	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
 	needed := neededInGroup(x, inFile)
 	return slices.DeleteFunc(inFile, func(y sibling.Change) bool {
-		return !slices.Contains(needed, y.Name) && !needsItsPlugins(x.Name, y.Name) && !wouldOverlap(x, y)
+		return !slices.Contains(needed, y.Name) && !needsItsPlugins(x, y) && !wouldOverlap(x, y)
 	})
 }
 

@@ -65,3 +65,14 @@ func TestAListKeepsItsOtherEntries(t *testing.T) {
 		t.Errorf("without an error: got %+v, want the entries and no command", r)
 	}
 }
+
+func TestTheReplicasValueKeepsAWorkingEntry(t *testing.T) {
+	p := patient{
+		pod:      pod{component: "kube-scheduler", name: "kube-scheduler", flags: map[string]string{"feature-gates": "First=true,Second=true,Broken=ture"}},
+		replicas: []pod{{node: "cp-2", flags: map[string]string{"feature-gates": "First=true"}}},
+	}
+	r := p.restoreFlag("feature-gates", "invalid value of Broken=ture")
+	if want := "--set-flag feature-gates=First=true,Second=true"; r.Action == nil || flagsOf(r.Action.(*edit.File)) != want {
+		t.Errorf("got %+v, want %s", r, want)
+	}
+}

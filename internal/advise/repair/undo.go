@@ -83,6 +83,10 @@ func lossOf(x sibling.Change) string {
 	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Others) {
 		return "the upgrade to " + shown(x)
 	}
+	onlyCorrects := len(x.List.Edits) > 0 && !slices.ContainsFunc(x.List.Edits, func(e setup.EntryEdit) bool { return e.To == "" })
+	if onlyCorrects && x.Name == "--enable-admission-plugins" { // a mistyped plugin protects nothing
+		return ""
+	}
 	return string(setup.ProtectionLost(x.Program, x.Back()))
 }
 

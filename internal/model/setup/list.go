@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -28,13 +29,13 @@ func (e EntryEdit) String() string {
 	return "changed " + e.From + " to " + e.To
 }
 
-// stoppingEdits stop a function by themselves, with errors that do not name the entry. An entry's value is left out.
+// stoppingEdits stop a function by themselves, with errors that do not name the entry.
 var stoppingEdits = map[string][]EntryEdit{
 	"--enable-admission-plugins":  {{To: "AlwaysDeny"}, {To: "ImagePolicyWebhook"}},
 	"--disable-admission-plugins": {{To: "ServiceAccount"}},
 	"--authorization-mode":        {{To: "AlwaysDeny"}, {From: "RBAC"}, {From: "Node"}},
 	"--controllers":               {{From: "*"}},
-	"--runtime-config":            {{To: "api/all"}, {To: "api/ga"}},
+	"--runtime-config":            {{To: "api/all=false"}, {To: "api/ga=false"}},
 }
 
 // admissionPlugins are those of k8s.io/kubernetes/pkg/kubeapiserver/options that work without a configuration of their own.
@@ -42,6 +43,12 @@ var admissionPlugins = strings.Fields(`AlwaysPullImages CertificateApproval Cert
 	DefaultIngressClass DefaultStorageClass DefaultTolerationSeconds DenyServiceExternalIPs ExtendedResourceToleration LimitRanger
 	MutatingAdmissionWebhook NamespaceLifecycle NodeRestriction PersistentVolumeClaimResize PodSecurity Priority ResourceQuota
 	RuntimeClass ServiceAccount StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionWebhook`)
+
+// http2Suites are the cipher suites of TLS 1.2 that HTTP/2 allows. A server needs one of those with AES_128_GCM_SHA256.
+// Source: golang.org/x/net/http2, ConfigureServer.
+var http2Suites = strings.Fields(`TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
+	TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384 TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
+	TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256 TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256`)
 
 // A ListRepair says how to repair a list that differs from its good value, and to keep its other changes.
 type ListRepair struct {
@@ -60,44 +67,144 @@ func RepairOfList(change Change, errors string) ListRepair {
 	if change.To == "" || !(isIndependent || matchesAny(jointLists, name)) {
 		return ListRepair{}
 	}
-	present := listEntries(change.To)
-	good := listEntries(change.From)
-	if len(good) > 1 && !slices.ContainsFunc(good, func(entry string) bool { return slices.Contains(present, entry) }) {
+	l := changedList{setting: change.Setting, good: listEntries(change.From), present: listEntries(change.To)}
+	if len(l.good) > 1 && !slices.ContainsFunc(l.good, l.isKept) {
 		return ListRepair{} // one edit has replaced the whole list
 	}
-	edits := entryEdits(good, present)
-	if len(present) > 1 {
+	if len(l.present) > 1 {
 		errors = strings.ReplaceAll(errors, change.To, "") // an error can quote the whole list before it names the entry
 	}
-	faulty := slices.DeleteFunc(slices.Clone(edits), func(e EntryEdit) bool { return !isNamedEntry(e.To, errors) })
-	if len(faulty) == 0 {
-		faulty = slices.DeleteFunc(slices.Clone(edits), func(e EntryEdit) bool {
-			return !slices.Contains(stoppingEdits[change.Setting], EntryEdit{keyOf(e.From), keyOf(e.To)})
-		})
-	}
+	edits := entryEdits(l.good, l.present)
+	faulty := l.faulty(edits, errors)
 	if len(faulty) == 0 && isIndependent && len(edits) > 1 {
 		return ListRepair{Undecided: edits}
 	}
 	var repair ListRepair
-	isCorrected := false
+	repaired := l.present
 	for _, e := range faulty {
 		back := EntryEdit{From: e.To, To: e.From}
-		if meant := meantPlugin(change.Setting, e); meant != "" && !slices.Contains(present, meant) {
-			back.To = meant
-			isCorrected = true
+		if back.To == "" {
+			back.To = cmp.Or(l.meantBy(e.To), l.replacedBy(e.To, edits))
 		}
-		present = back.apply(present)
-		repair.Edits = append(repair.Edits, back)
+		if slices.Contains(repaired, back.To) {
+			back.To = ""
+		}
+		if back != (EntryEdit{}) {
+			repaired = l.apply(back, repaired)
+			repair.Edits = append(repair.Edits, back)
+		}
 	}
-	takesAllBack := len(faulty) == len(edits) && !isCorrected
-	if len(faulty) == 0 || len(present) == 0 || takesAllBack {
+	lacksHTTP2Suite := l.hasCipherSuites() && !strings.Contains(strings.Join(repaired, ","), "_AES_128_GCM_SHA256")
+	if len(faulty) == 0 || len(repaired) == 0 || lacksHTTP2Suite || slices.Equal(repaired, l.good) {
 		return ListRepair{}
 	}
-	repair.Value = strings.Join(present, ",")
+	repair.Value = strings.Join(repaired, ",")
 	if strings.HasPrefix(change.To, "[") {
-		repair.Value = "[" + strings.Join(present, " ") + "]"
+		repair.Value = "[" + strings.Join(repaired, " ") + "]"
 	}
 	return repair
+}
+
+// A changedList is a setting with its good entries and its present ones.
+type changedList struct {
+	setting       string
+	good, present []string
+}
+
+func (l changedList) isKept(entry string) bool {
+	return slices.Contains(l.good, entry) && slices.Contains(l.present, entry)
+}
+
+func (l changedList) hasCipherSuites() bool {
+	return matchesAny("*cipher-suites tlsCipherSuites", l.setting)
+}
+
+// faulty returns the edits that an error names, with the loss of any needed entry. Without an error, it returns the stopping edits.
+func (l changedList) faulty(edits []EntryEdit, errors string) (faulty []EntryEdit) {
+	isNamed := func(e EntryEdit) bool { return isNamedEntry(e.To, errors) }
+	hasNamed := slices.ContainsFunc(edits, isNamed)
+	for _, e := range edits {
+		mayHaveWorked := hasNamed && e.To != ""
+		if isNamed(e) || (e.stops(l.setting) && !mayHaveWorked) {
+			faulty = append(faulty, e)
+		}
+	}
+	return faulty
+}
+
+func (e EntryEdit) stops(setting string) bool {
+	if e.To != "" {
+		e.From = ""
+	}
+	return slices.Contains(stoppingEdits[setting], e)
+}
+
+// meantBy returns the admission plugin or cipher suite of which a new entry is a misspelling, or "".
+func (l changedList) meantBy(entry string) string {
+	var known []string
+	if l.setting == "--enable-admission-plugins" {
+		known = admissionPlugins
+	} else if l.hasCipherSuites() {
+		known = http2Suites
+	}
+	i := slices.IndexFunc(known, func(name string) bool { return isSlip(entry, name) })
+	if i < 0 || slices.Contains(known, entry) {
+		return ""
+	}
+	return known[i]
+}
+
+// replacedBy returns the only lost entry in whose place a new one stands, or "". A cipher suite or a gate is often removed on purpose.
+func (l changedList) replacedBy(entry string, edits []EntryEdit) string {
+	if l.hasCipherSuites() || strings.Contains(entry, "=") {
+		return ""
+	}
+	keptBefore := func(list []string, entry string) int {
+		return len(slices.DeleteFunc(slices.Clone(list[:slices.Index(list, entry)]), func(x string) bool { return !l.isKept(x) }))
+	}
+	var lost []string
+	for _, e := range edits {
+		if e.To == "" && keptBefore(l.good, e.From) == keptBefore(l.present, entry) {
+			lost = append(lost, e.From)
+		}
+	}
+	if len(lost) != 1 {
+		return ""
+	}
+	return lost[0]
+}
+
+// apply returns an edited copy of a list. A lost entry goes as late as its good order allows, because an authorizer that was
+// added on purpose can only deny what no earlier one has allowed.
+func (l changedList) apply(e EntryEdit, list []string) []string {
+	list = slices.Clone(list)
+	i := slices.Index(list, e.From)
+	switch {
+	case i < 0:
+		later := l.good[slices.Index(l.good, e.To)+1:]
+		at := slices.IndexFunc(list, func(entry string) bool { return slices.Contains(later, entry) || entry == "AlwaysDeny" })
+		if at < 0 {
+			at = len(list)
+		}
+		return slices.Insert(list, at, e.To)
+	case e.To == "":
+		return slices.Delete(list, i, i+1)
+	}
+	list[i] = e.To
+	return list
+}
+
+// hasStoppingEdit reports whether a change of a list stops a function by itself.
+func hasStoppingEdit(change Change) bool {
+	edits := entryEdits(listEntries(change.From), listEntries(change.To))
+	return slices.ContainsFunc(edits, func(e EntryEdit) bool { return e.stops(change.Setting) })
+}
+
+// AddsOnlyPlainPlugins reports whether a change only enables admission plugins that work without a configuration.
+func AddsOnlyPlainPlugins(change Change) bool {
+	edits := entryEdits(listEntries(change.From), listEntries(change.To))
+	isOther := func(e EntryEdit) bool { return e.From != "" || !slices.Contains(admissionPlugins, e.To) }
+	return change.Setting == "--enable-admission-plugins" && len(edits) > 0 && !slices.ContainsFunc(edits, isOther)
 }
 
 // listEntries splits a flag's value at its commas, and a list of the kubelet's configuration, such as [a b], at its spaces.
@@ -150,29 +257,4 @@ func isNamedEntry(entry, errors string) bool {
 		return name != "" && strings.Contains(errors, `"`+name+`"`)
 	}
 	return HasWord(errors, name)
-}
-
-// meantPlugin returns the admission plugin that a new, mistyped entry was meant to enable, or "".
-func meantPlugin(setting string, e EntryEdit) string {
-	if setting != "--enable-admission-plugins" || e.From != "" || slices.Contains(admissionPlugins, e.To) {
-		return ""
-	}
-	if i := slices.IndexFunc(admissionPlugins, func(plugin string) bool { return isSlip(e.To, plugin) }); i >= 0 {
-		return admissionPlugins[i]
-	}
-	return ""
-}
-
-// apply returns an edited copy of a list. A missing entry comes first, because a list of authorizers is tried in order.
-func (e EntryEdit) apply(list []string) []string {
-	list = slices.Clone(list)
-	i := slices.Index(list, e.From)
-	switch {
-	case i < 0:
-		return slices.Insert(list, 0, e.To)
-	case e.To == "":
-		return slices.Delete(list, i, i+1)
-	}
-	list[i] = e.To
-	return list
 }

@@ -43,7 +43,7 @@ func IsRoutine(p c.Program, change Change) bool {
 		return change.To == "" || (size >= usual.least && size <= usual.most)
 	}
 	switch {
-	case matchesAny(routineSettings, name), matchesAny(tlsSettings, name):
+	case matchesAny(routineSettings, name), matchesAny(tlsSettings, name), AddsOnlyPlainPlugins(change):
 		return true
 	case name == "image":
 		return IsDowngrade(change.To, change.From)
@@ -90,7 +90,8 @@ func (s Suspect) IsRoutine(programs []c.Program) bool {
 func (s Suspect) IsUsuallyDeliberate(programs []c.Program) bool {
 	back := Change{Setting: s.Setting, From: s.New, To: s.Old}
 	protects := slices.ContainsFunc(programs, func(p c.Program) bool { return ProtectionLost(p, back) != "" })
-	return s.Object == "" && (protects || reservesModerately(s.Setting, s.New))
+	stops := hasStoppingEdit(Change{Setting: s.Setting, From: s.Old, To: s.New})
+	return s.Object == "" && !stops && (protects || reservesModerately(s.Setting, s.New))
 }
 
 // reservesModerately reports whether a reservation or an eviction threshold is of a usual size (heuristics).

@@ -83,9 +83,8 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		n := slices.IndexFunc(ds, func(x Difference) bool { return x.Aspect == d.Aspect && x.Name == d.Name })
 		switch {
 		case f.isRecorded(i, s, d.Aspect):
-			if isNewer && n >= 0 && !ds[n].Healthy.IsZero() && !isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others) {
-				d.Healthy = ds[n].Healthy
-				ds[n] = d
+			if isNewer {
+				ds = i.preferToRecord(ds, n, d)
 			}
 		case f.isOnUneditedReplica(i, d):
 		case n < 0:
@@ -95,6 +94,25 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		case isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others):
 			ds[n].ChangedTogether = true
 		}
+	}
+	return ds
+}
+
+// preferToRecord adds a difference from a backup that is newer than the record. listed is the index of the setting in ds, or -1.
+// The backup may be from a failed attempt to repair the file, so it neither removes a setting nor outweighs the replicas.
+func (i *Instance) preferToRecord(ds []Difference, listed int, d Difference) []Difference {
+	if listed < 0 {
+		group, present := setup.GroupOf(d.Name), i.values(d.Aspect)
+		if group.Rejects(present) && !group.Rejects(present.With(d.Name, d.Others)) {
+			return append(ds, d)
+		}
+		return ds
+	}
+	recorded := ds[listed]
+	hasOtherValue := d.Others != "" && !isSameValue(d.Aspect, d.Name, recorded.Others, d.Others)
+	if hasOtherValue && recorded.Source != Replica && !recorded.Healthy.IsZero() {
+		d.Healthy = recorded.Healthy
+		ds[listed] = d
 	}
 	return ds
 }

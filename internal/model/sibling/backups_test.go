@@ -81,6 +81,16 @@ func TestChangesSinceABackup(t *testing.T) {
 			want: "--authorization-mode=Node,RBAC,Webhook in the backup 0, together: true",
 		},
 		{
+			name: "a backup from a failed attempt removes no recorded flag", live: with("audit-log-path=/typo"), backups: []flagEdit{with()},
+			record: with("audit-log-path=/a"), recordAge: time.Hour,
+			want: "--audit-log-path=/a in the last healthy run, together: true",
+		},
+		{
+			name: "a newer backup has the lost half of a pair", live: with("oidc-issuer-url=https://a"),
+			backups: []flagEdit{with("oidc-issuer-url=https://a", "oidc-client-id=k8s")}, record: with(), recordAge: time.Hour,
+			want: "added --oidc-issuer-url= in kubeadm, together: true; removed --oidc-client-id=k8s in the backup 0, together: true",
+		},
+		{
 			name: "except beside a journal entry", live: with(noModes), backups: []flagEdit{with("authorization-mode=RBAC")}, ofJournal: true,
 			record: with("authorization-mode=Node,Webhook"), recordAge: time.Hour,
 			want: "--authorization-mode=Node,Webhook in the last healthy run, together: true",

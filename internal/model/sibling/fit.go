@@ -13,17 +13,18 @@ type Fit int
 const (
 	Fits      Fit = iota // the program is not known to reject the group's values
 	Conflicts            // it rejects them, and this change may be the reason
-	Bystander            // it rejects them, and only taking back another change would end that
+	Bystander            // it rejects them, because of another change, or of a later one
 )
 
 // fitOf judges one of an instance's differences.
 func fitOf(d Difference, all []Difference, present setup.Values) Fit {
 	group := setup.GroupOf(d.Name)
 	endsConflict := func(x Difference) bool { return group.Has(x.Name) && !group.Rejects(present.With(x.Name, x.Others)) }
+	isLikelier := func(x Difference) bool { return endsConflict(x) && (!endsConflict(d) || x.Changed.After(d.Changed)) }
 	switch {
 	case !group.Rejects(present):
 		return Fits
-	case !endsConflict(d) && slices.ContainsFunc(all, endsConflict):
+	case slices.ContainsFunc(all, isLikelier):
 		return Bystander
 	}
 	return Conflicts
