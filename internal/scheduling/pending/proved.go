@@ -62,6 +62,11 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		if i := slices.IndexFunc(c.Edits, x.starves); i >= 0 {
 			change = change.unless(needsMore).givingUp(s.lostReservation(c.Edits[i].Resource))
 		}
+		for _, e := range c.Edits {
+			if s.owner.Kind == "DaemonSet" && len(e.Pods) > 0 && !e.Self {
+				change = change.givingUp(lostByDeleting(g.residents(*x, e.Pods), e))
+			}
+		}
 		if m == trespasses {
 			change.Waits = strings.TrimPrefix(change.Waits+"; these nodes are meant for the control plane", "; ")
 		}
@@ -175,10 +180,28 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 	return plain
 }
 
-// areReplaceable reports whether each pod that an edit stops has a controller, and no disruption budget forbids that.
+// areReplaceable reports whether the pods that an edit stops are replicas, and no disruption budget forbids that.
 func areReplaceable(stopped []*corev1.Pod, e fit.Edit) bool {
-	isBare := func(p *corev1.Pod) bool { return metav1.GetControllerOf(p) == nil }
-	return len(e.Breaks) == 0 && len(stopped) == len(e.Pods) && !slices.ContainsFunc(stopped, isBare)
+	return len(e.Breaks) == 0 && areReplicas(stopped, e)
+}
+
+// areReplicas reports whether each pod that an edit stops is known to be replaced. A Job's pod would lose its work, and
+// count as a failure.
+func areReplicas(stopped []*corev1.Pod, e fit.Edit) bool {
+	isSingle := func(p *corev1.Pod) bool {
+		owner := metav1.GetControllerOf(p)
+		return owner == nil || !slices.Contains([]string{"ReplicaSet", "ReplicationController", "StatefulSet"}, owner.Kind)
+	}
+	return len(stopped) == len(e.Pods) && !slices.ContainsFunc(stopped, isSingle)
+}
+
+// lostByDeleting says what the pods that an edit stops may lose. The model has neither the emptyDir volumes nor the
+// constraints of a running pod, so it cannot rule out either loss.
+func lostByDeleting(stopped []*corev1.Pod, e fit.Edit) string {
+	if !areReplicas(stopped, e) {
+		return "each deleted pod with its work and its emptyDir data, as it may not be created again"
+	}
+	return "any emptyDir data of each deleted pod, whose replacement stays Pending if no other node fits it"
 }
 
 // relabels reports whether a label says something about the nodes that an edit would falsify.
