@@ -76,6 +76,9 @@ func (f changedFile) differences() (out []difference) {
 			d.changes = f.setTo(reverted)
 		}
 		switch {
+		case !isBroken && f.addsStubDomain(h):
+			d.needsError = true
+			d.words = append(d.words, f.stubDomainErrors(h)...)
 		case !isBroken:
 		case len(h.added) > 1: // the mistake would be only a part of what was added
 			d.needsError = true
@@ -89,6 +92,48 @@ func (f changedFile) differences() (out []difference) {
 		out[fixes[0]].isFault = true
 	}
 	return out
+}
+
+// addsStubDomain reports whether a hunk is a new server block that answers for none of the cluster's names.
+// Cluster DNS fails because of it only if CoreDNS exits, and that leaves an error.
+func (f changedFile) addsStubDomain(h hunk) bool {
+	if f.key != "Corefile" || len(h.removed) > 0 || len(h.added) < 2 || !strings.HasPrefix(h.added[0], nameOf(h.added[0])) {
+		return false
+	}
+	recorded, _ := addonfile.ParseCorefile(f.recorded) // it has no plugins if it is invalid
+	present, _ := addonfile.ParseCorefile(f.present)
+	kubernetes, isKnown := recorded.Plugin("kubernetes")
+	isInRootZone := h.at >= present.Root.From && h.at < present.Root.To
+	if !isKnown || isInRootZone {
+		return false
+	}
+	domain := "." + strings.TrimSuffix(nameOf(kubernetes.Args), ".")
+	return !slices.ContainsFunc(zonesOf(h.added[0]), func(zone string) bool {
+		return zone == "" || strings.HasSuffix(domain, "."+zone) || strings.HasSuffix(zone, domain)
+	})
+}
+
+// zonesOf returns the zones in the first line of a server block, without their last dot.
+func zonesOf(line string) (zones []string) {
+	for key := range strings.FieldsSeq(strings.TrimRight(line, " \t{")) {
+		zone, _, _ := strings.Cut(strings.TrimPrefix(key, "dns://"), ":")
+		zones = append(zones, strings.TrimRight(zone, ".,"))
+	}
+	return zones
+}
+
+// stubDomainErrors returns the words of the errors with which CoreDNS exits because of a new server block.
+func (f changedFile) stubDomainErrors(h hunk) (words [][]string) {
+	for _, zone := range zonesOf(h.added[0]) {
+		words = append(words, []string{"plugin/loop", zone}, []string{"already defined", zone})
+	}
+	known := strings.Fields(f.recorded)
+	for _, line := range h.added[1:] {
+		if name := nameOf(line); name != "" && !slices.Contains(known, name) {
+			words = append(words, []string{"Error during parsing", name}, []string{"plugin/" + name})
+		}
+	}
+	return words
 }
 
 func (f changedFile) setTo(text string) []edit.Change {

@@ -55,3 +55,18 @@ func TestAFileIsRevertedInOnePlace(t *testing.T) {
 		}
 	}
 }
+
+func TestAStubDomainIsRevertedOnlyIfAnErrorNamesIt(t *testing.T) {
+	const recorded = ".:53 {\n    kubernetes cluster.local in-addr.arpa\n    forward . /etc/resolv.conf\n}\n"
+	for zone, want := range map[string]bool{
+		"corp.example:53": true, "consul": true, "cluster.local:53": false, "local": false, "svc.cluster.local.": false, ".:53": false,
+	} {
+		block := zone + " {\n    forward . 10.1.0.53\n}\n"
+		for _, present := range []string{recorded + block, block + recorded} {
+			all := changedFile{"Corefile", recorded, present}.differences()
+			if got := len(all) == 1 && all[0].needsError; got != want {
+				t.Errorf("%q: needs an error: got %t, want %t", present, got, want)
+			}
+		}
+	}
+}
