@@ -85,6 +85,8 @@ type addon struct {
 	found   []*difference
 	// hasChangedOptions is set if a plugin that DNS depends on has other options than in the last healthy run.
 	hasChangedOptions bool
+	// hasLoopingZone is set if the server block of another zone than the root forwards to CoreDNS itself.
+	hasLoopingZone bool
 }
 
 func (a *addon) compare() {

@@ -21,7 +21,8 @@ func (a *addon) markCandidates() {
 			isLessLikely := other.Peripheral && !d.Peripheral
 			return other != d && other.ref == d.ref && !isLessLikely && a.mayBeMistake(other)
 		}
-		hasRival := slices.ContainsFunc(a.found, isRival) || (d.File != "" && a.hasChangedOptions)
+		hasRivalInFile := d.File != "" && (a.hasChangedOptions || a.hasLoopingZone)
+		hasRival := slices.ContainsFunc(a.found, isRival) || hasRivalInFile
 		own.Revert.Candidate = &edit.Candidate{
 			Setting: d.field, Summary: d.field, Words: d.Words,
 			IsUnrivaled: a.mayBeMistake(d) && (d.isUnresolved || !hasRival),

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/addonfile"
 	"github.com/ktriage/ktriage/internal/parse/spelling"
@@ -75,6 +78,9 @@ func (f file) corefile() {
 		}
 	}
 	for _, block := range c.Others {
+		if slices.ContainsFunc(block, f.forwardsToItself) {
+			f.hasLoopingZone = true
+		}
 		for _, p := range block {
 			if meant := intendedPlugin(block, p.Name, defaults); meant != "" && !slices.Contains(seen, p.Name) {
 				seen = append(seen, p.Name)
@@ -108,12 +114,22 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 		d.fix = fix
 	}
 	if d.Words = [][]string{{"plugin/" + want.name}}; want.name == "forward" {
-		d.Words = append(d.Words, []string{"plugin/loop"})
+		d.Words = append(d.Words, []string{"plugin/loop", `zone "."`})
+		d.isUnresolved = slices.ContainsFunc(c.Plugins, f.forwardsToItself)
 		d.Peripheral = true // names of the cluster are not forwarded
 	}
 	if want.minor {
 		d.Serves = nil
 	}
+}
+
+// forwardsToItself reports whether a plugin sends queries to port 53 of its own pod, or to the DNS Service.
+func (f file) forwardsToItself(p addonfile.Directive) bool {
+	service, _ := checks.One(f.p, functions.DNS) // without it, only a loopback address is recognized
+	return p.Name == "forward" && slices.ContainsFunc(strings.Fields(p.Args), func(upstream string) bool {
+		ip, err := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(upstream, "dns://"), ":53"))
+		return err == nil && (ip.IsLoopback() || ip.String() == service.IP)
+	})
 }
 
 // pluginAsRecorded returns the fix that gives a plugin its line of the last healthy run. That is the zero fix if the line is

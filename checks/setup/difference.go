@@ -34,7 +34,7 @@ type difference struct {
 	program condition.Program
 	repair  []checks.Remedy
 	fix     fileFix // for a difference in a file
-	// isUnresolved is set if it names an address that no part of the cluster is known to have.
+	// isUnresolved is set if it names an address that no part of the cluster is known to have, or an upstream server that is CoreDNS itself.
 	isUnresolved bool
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
 	dangling bool

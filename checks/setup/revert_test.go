@@ -222,3 +222,20 @@ func TestADeliberateDifferenceHasTheRevertsOfTheOthers(t *testing.T) {
 		}
 	}
 }
+
+func TestALoopInAStubDomainDoesNotBlameTheRootZone(t *testing.T) {
+	own, record := recordedAddons(t)
+	broken := strings.NewReplacer(
+		"10.0.0.53", "10.0.0.54", `loadbalance\n}`, `loadbalance\n}\ncorp.example {\n    loop\n    forward . 127.0.0.1\n}`, "Version: '1'", "Version: '2'",
+	).Replace(own) + record
+	candidate := edit.RevertOf(firstRepair(t, checktest.Findings(t, broken, AddonDefaults), "configmap/coredns/forward").Action).Candidate
+	if candidate.IsUnrivaled {
+		t.Error("the root zone's upstream is reverted without evidence")
+	}
+	for zone, want := range map[string]bool{".": true, "corp.example.": false} {
+		message := `[FATAL] plugin/loop: Loop (127.0.0.1:4100 -> :53) detected for zone "` + zone + `", see https://coredns.io/plugins/loop`
+		if got := (model.Suspect{Words: candidate.Words}).MentionedIn(message); got != want {
+			t.Errorf("a loop in the zone %s: got blamed %t, want %t", zone, got, want)
+		}
+	}
+}
