@@ -195,7 +195,14 @@ func (a *addon) stalledEdit(w graph.Workload) {
 	last := lastEdit(o)
 	isExplained := slices.ContainsFunc(a.found, func(d *difference) bool { return d.Needed })
 	isRecentEdit := o.GetGeneration() > 1 && last.Time != nil && !byInstaller(last) && clock.Server(a.p).Sub(last.Time.Time) <= recentEdit
-	if isExplained || w.Idle || !isRecentEdit || !rollout.IsEditStalled(o) || rollout.IsConfiguredAfterEdit(o, a.have.Get) {
+	if isExplained || w.Idle || !isRecentEdit || rollout.IsConfiguredAfterEdit(o, a.have.Get) {
+		return
+	}
+	if rollout.FailsAfterRollout(o) {
+		a.failedAfterRollout(w)
+		return
+	}
+	if !rollout.IsEditStalled(o) {
 		return
 	}
 	d := a.differs(w.Ref, "", "was edited, and its rollout has not completed since")
@@ -204,6 +211,25 @@ func (a *addon) stalledEdit(w graph.Workload) {
 		d.Words = append(d.Words, []string{c.Image})
 	}
 	d.repair = d.fromRevisions(edit.PodTemplate)
+}
+
+// failedAfterRollout records an edit that has reached all pods, which now fail. It is taken back only for an error of the template.
+func (a *addon) failedAfterRollout(w graph.Workload) {
+	d := a.differs(w.Ref, "", "was edited, and none of its pods is ready")
+	d.Needed, d.Edit, d.Source = false, model.Custom, ""
+	words := [][]string{{"unknown flag"}, {"invalid argument", "flag"}, {"executable file not found"}, {"exec", "no such file or directory"}}
+	d.Words = slices.Clone(words)
+	for _, c := range slices.Concat(w.Spec.InitContainers, w.Spec.Containers) {
+		d.Words = append(d.Words, []string{c.Image})
+		hasOwnRevert := slices.ContainsFunc(a.history.Changes, func(x healthy.Change) bool {
+			return x.Name == recordedName(w.Ref) && x.NewImage() == c.Image
+		})
+		if !hasOwnRevert {
+			words = append(words, []string{c.Image})
+		}
+	}
+	d.repair = d.fromRevisions(edit.PodTemplate)
+	d.ownEdit().Revert.Candidate = &edit.Candidate{Setting: edit.PodTemplate, Summary: "the pod template", Words: words}
 }
 
 // lastEdit returns the last write to a workload. A restart does not count, because it only shows a fault that is elsewhere.

@@ -239,3 +239,26 @@ func TestALoopInAStubDomainDoesNotBlameTheRootZone(t *testing.T) {
 		}
 	}
 }
+
+func TestADaemonSetThatRolledOutIsRolledBackOnlyForAnError(t *testing.T) {
+	own, record := recordedAddons(t)
+	for _, tt := range []struct {
+		name, maxUnavailable, updated string
+		needsError                    bool
+	}{
+		{"stalled at the first node", "1", "1", false},
+		{"replaced all at once", "100%", "4", false},
+		{"replaced one by one", "1", "4", true},
+	} {
+		broken := strings.NewReplacer(
+			"{name: kube-proxy, namespace: kube-system}\nspec:",
+			`{name: kube-proxy, namespace: kube-system, generation: 2, managedFields: [{manager: kubectl-set, time: "2026-01-02T03:03:00Z"}]}`+
+				"\nspec:\n  updateStrategy: {rollingUpdate: {maxUnavailable: "+tt.maxUnavailable+"}}",
+			"observedGeneration: 1,", "observedGeneration: 2, updatedNumberScheduled: "+tt.updated+",",
+		).Replace(own) + record
+		candidate := edit.RevertOf(firstRepair(t, checktest.Findings(t, broken, AddonDefaults), "daemonset/kube-proxy").Action).Candidate
+		if got := candidate != nil && !candidate.IsUnrivaled; got != tt.needsError {
+			t.Errorf("%s: needs an error: got %t, want %t", tt.name, got, tt.needsError)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/kube"
@@ -24,9 +25,24 @@ func IsEditStalled(o objects.Object) bool {
 		s := o.Status
 		selectsNoNode := s.ObservedGeneration >= o.Generation && s.DesiredNumberScheduled == 0
 		noNewPodIsReady := s.UpdatedNumberScheduled > 0 && s.NumberReady+s.UpdatedNumberScheduled <= s.DesiredNumberScheduled
-		return selectsNoNode || noNewPodIsReady
+		return selectsNoNode || (noNewPodIsReady && !FailsAfterRollout(o))
 	}
 	return false
+}
+
+// FailsAfterRollout reports whether a DaemonSet has no ready pod, although its rolling update has reached every node.
+// That update stops at the first pods that fail, so the revision has worked, unless the old pods were deleted or failed as well.
+// Source: kubernetes, pkg/controller/daemon/update.go, rollingUpdate.
+func FailsAfterRollout(o objects.Object) bool {
+	d, ok := o.(*appsv1.DaemonSet)
+	if !ok || d.Spec.UpdateStrategy.RollingUpdate == nil {
+		return false
+	}
+	update, nodes := d.Spec.UpdateStrategy.RollingUpdate, int(d.Status.DesiredNumberScheduled)
+	unavailable, _ := intstr.GetScaledValueFromIntOrPercent(update.MaxUnavailable, nodes, true) // 0 if it is not set
+	surge, _ := intstr.GetScaledValueFromIntOrPercent(update.MaxSurge, nodes, true)
+	isGradual := max(1, unavailable, surge) < nodes
+	return isGradual && int(d.Status.UpdatedNumberScheduled) >= nodes && d.Status.NumberReady == 0
 }
 
 // IsRolledOut reports whether a Deployment's latest revision became ready. The controller keeps that condition if the pods
