@@ -78,6 +78,9 @@ func revertsOf(result, own Result, doc report.Run, stored textStore) (all []Reve
 	}
 	nodes := filecopy.Read(result.Viewpoints())
 	for _, x := range doc.ChangedFiles {
+		if x.Outdated != nil { // it has to be written by hand
+			continue
+		}
 		remedy := repair.Replace(x)
 		if source := edit.RevertOf(remedy.Action).Replacement; source.IsRemote {
 			recorded, _ := stored.read(x.Good.Digest)

@@ -154,7 +154,10 @@ func (s traceSearch) startsBefore(r host.Role, end time.Time) []time.Time {
 	if socket, err := os.Stat(s.at(podResourcesSocket)); err == nil && r == host.Kubelet {
 		starts = append(starts, socket.ModTime())
 	} else if processes := s.found.Of(r); len(processes) > 0 && !processes[0].Started.IsZero() {
-		starts = append(starts, processes[0].Started)
+		// It counts from the boot, whose time is rounded down to a second.
+		if started := processes[0].Started; !isLater(started.Add(time.Second)) {
+			starts = append(starts, started)
+		}
 	}
 	return slices.DeleteFunc(starts, isLater)
 }

@@ -36,7 +36,10 @@ func TestStoredFileContents(t *testing.T) {
 	node, err := nodetest.StartControlPlane(home + "/node")
 	must(err)
 	defer node.Close()
+	// The node is newer than the record, so it must show no sign of an edit between the two.
+	must(os.Remove(node.Root + nodetest.AuditPolicy))
 	must(node.Write(nodetest.AuditPolicy, "{[ lev\n"))
+	must(node.WriteProcesses())
 	later := machine{variables: map[string]string{"XDG_STATE_HOME": home}, ahead: time.Until(record.At.Add(time.Hour))}
 	preview := later.ktriage(t, 0, "fix", "revert", id, "--host-root", node.Root, "--dry-run")
 	if !strings.Contains(preview, "\n+- level: Metadata # agreed with the auditors\n") {

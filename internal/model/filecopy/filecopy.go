@@ -70,8 +70,14 @@ func (x Change) Saved() time.Time {
 	if x.Good.Source == Backup && x.Backup != nil {
 		return x.Backup.Saved
 	}
-	return x.Good.Healthy
+	if x.Good.Healthy.IsZero() {
+		return time.Time{}
+	}
+	return x.Good.Healthy.Add(readWithin)
 }
+
+// readWithin is how long after its start a run has read a node's files.
+const readWithin = 2 * time.Second
 
 // A Copy is a good version of a file.
 type Copy struct {
