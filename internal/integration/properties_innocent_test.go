@@ -110,7 +110,7 @@ func addingFlags(r *rand.Rand, rows [][]string) func(string) string {
 		flag := strings.ReplaceAll(row[1+r.IntN(len(row)-1)], " ", `","`)
 		pairs = append(pairs, program+`","--`, program+`","`+flag+`","--`)
 	}
-	start := regexp.MustCompile(`\["[\w/-]+","--`)
+	start := regexp.MustCompile(`\["[\w./-]+","--`)
 	add := strings.NewReplacer(pairs...).Replace
 	return func(text string) string { return start.ReplaceAllStringFunc(text, add) }
 }
