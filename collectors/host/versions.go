@@ -42,7 +42,8 @@ type Version struct {
 	// Correction is set for an invalid file whose syntax can be corrected in only one way.
 	Correction *VersionCorrection `json:"correction,omitempty"`
 	// Traces are set for a faulty or recently modified file, except a manifest: see [Node.ManifestTraces].
-	Traces Traces `json:"traces,omitempty" cel:"-"`
+	// The pointer keeps Version comparable.
+	Traces *Traces `json:"traces,omitempty" cel:"-"`
 }
 
 // A VersionBackup is an earlier version of a file, such as config.toml.dpkg-old.
@@ -67,12 +68,20 @@ type Forecast struct {
 	IsRefused bool `json:"refused,omitempty"`
 	// NeedsDrain says that it is refused while a pod of the node has something to lose.
 	NeedsDrain bool `json:"needsDrain,omitempty"`
-	// Unproven names the flags for which it is refused, unless the static pod last ran with them.
-	Unproven []string `json:"unproven,omitempty"`
+	// Unproven names the flags, separated by spaces, for which it is refused unless the static pod last ran with them.
+	Unproven string `json:"unproven,omitempty"`
 }
 
 // IsFaulty reports whether the file's reader cannot load it.
 func (v Version) IsFaulty() bool { return v.Missing || v.Invalid }
+
+// TraceSince is [Traces.Since] for the file's traces.
+func (v Version) TraceSince(saved time.Time) *Trace {
+	if v.Traces == nil {
+		return nil
+	}
+	return v.Traces.Since(saved)
+}
 
 // IsLost reports whether nothing is left of the file's content.
 func (v Version) IsLost() bool { return v.Missing || v.Digest == TextDigest(nil) }

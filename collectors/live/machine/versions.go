@@ -52,9 +52,7 @@ func (s *Source) addVersions(n host.Node, files *host.Files) {
 		}
 		if v.Type != host.ManifestFile { // backups and findManifestCopies search for those
 			v.Backup = search.newestOf(n, v)
-			if v.IsFaulty() || time.Since(v.Modified) < recentlyModified {
-				v.Traces = traces.of(v, all)
-			}
+			v.Traces = traces.ofRecent(v, all)
 		}
 		v.HasCredential = s.mustStayOnNode(v.Type, text)
 		files.Versions = append(files.Versions, v)

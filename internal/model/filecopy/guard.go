@@ -27,7 +27,7 @@ func (all Nodes) Restorable(changes []Change, stored func(digest string) (string
 		x.Outdated = outdated
 		recorded, _ := stored(x.recorded)
 		isNew := func(flag string) bool { return !strings.Contains(recorded, flag+"=") }
-		if !forecast.IsRefused && !slices.ContainsFunc(forecast.Unproven, isNew) {
+		if !forecast.IsRefused && !slices.ContainsFunc(strings.Fields(forecast.Unproven), isNew) {
 			kept = append(kept, x)
 		}
 	}
@@ -42,7 +42,7 @@ func (x Change) forecast(textOf func(digest string) (string, bool)) (_ host.Fore
 	if x.Type == host.ManifestFile && x.IsFaulty() { // the edit may find the mirror pod in etcd
 		return host.Forecast{}, nil
 	}
-	laterChange := x.Traces.Since(x.Saved())
+	laterChange := x.TraceSince(x.Saved())
 	if x.IsLost() && laterChange != nil {
 		return host.Forecast{}, laterChange
 	}

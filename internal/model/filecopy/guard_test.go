@@ -36,7 +36,7 @@ func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 		"the replicas have the change":  {replicas: []host.Version{changed, changed}, want: "changed"},
 		"the replicas lack it":          {replicas: []host.Version{unchanged, unchanged}, want: "recorded", isOutdated: true},
 	} {
-		lost := host.Version{Role: host.APIServer, Type: host.ComponentFile, Path: policy, Missing: true, Backup: tt.backup, Traces: restartedAgo(30 * time.Minute)}
+		lost := host.Version{Role: host.APIServer, Type: host.ComponentFile, Path: policy, Missing: true, Backup: tt.backup, Traces: new(restartedAgo(30 * time.Minute))}
 		all := Nodes{node("cp-1", lost)}
 		for i, v := range tt.replicas {
 			all = append(all, node(string(rune('a'+i)), v))
@@ -72,8 +72,8 @@ func TestACorrectionIsOfferedIfItsGuardsWillPass(t *testing.T) {
 		want     int
 	}{
 		"it is refused":           {host.Forecast{IsRefused: true}, 0},
-		"a flag has never run":    {host.Forecast{Unproven: []string{"--new"}}, 0},
-		"the record has the flag": {host.Forecast{Unproven: []string{"--known"}}, 1},
+		"a flag has never run":    {host.Forecast{Unproven: "--new"}, 0},
+		"the record has the flag": {host.Forecast{Unproven: "--known"}, 1},
 		"it needs a drained node": {host.Forecast{NeedsDrain: true}, 1},
 	} {
 		v := version("invalid", time.Minute)

@@ -81,7 +81,7 @@ func (r Request) Forecast(next []byte) (f host.Forecast) {
 		case !mayHaveMirror:
 			f.IsRefused = true
 		case correctsLineOf(risk.Setting, r.Present, next):
-			f.Unproven = append(f.Unproven, risk.Setting)
+			f.Unproven = strings.TrimSpace(f.Unproven + " " + risk.Setting)
 		}
 	}
 	return f

@@ -26,7 +26,7 @@ func TestForecast(t *testing.T) {
 		next string
 		want host.Forecast
 	}{
-		"a misindented override": {manifest(edited(overridden, override, override[1:])), overridden, host.Forecast{Unproven: []string{"--etcd-servers-overrides"}}},
+		"a misindented override": {manifest(edited(overridden, override, override[1:])), overridden, host.Forecast{Unproven: "--etcd-servers-overrides"}},
 		"a typo beside it":       {manifest(edited(overridden, "hostNetwork: true", "hostNetwork: [true")), overridden, host.Forecast{}},
 		"an override is added":   {manifest(recorded), overridden, host.Forecast{IsRefused: true}},
 		"a misindented limit":    {config(" podPidsLimit: 5\n", ""), kubelet + "podPidsLimit: 5\n", host.Forecast{NeedsDrain: true}},
