@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -40,7 +41,7 @@ var AddonDefaults = &checks.Check{
 	Observes:  condition.ConfigChanged,
 	Needs: []collectors.Any{
 		defaults.Addons, defaults.ByKubeadm, defaults.Configs, kubeadm.Stored, cluster.Clock, cluster.Instances, cluster.NodeSummary, cluster.WhatKind,
-		cluster.Version, healthy.Since, functions.BuiltIn, functions.DNS,
+		cluster.Version, healthy.Since, functions.BuiltIn, functions.DNS, controllers.DeploymentCrashes.Pods, controllers.DaemonSetCrashes.Pods,
 	},
 	Remedies: []checks.Remedy{{
 		Title: "show the add-ons", Risk: checks.ReadOnly,
@@ -118,6 +119,7 @@ func (a *addon) compare() {
 		if a.kubeadm && w.Ref == own {
 			a.settings(w)
 		}
+		a.memoryLimits(w)
 		a.stalledEdit(w)
 	}
 	switch {

@@ -49,6 +49,9 @@ type Crash struct {
 	Reason         string // of its last exit: "Error", "OOMKilled"
 	ExitCode       int
 	Running        bool // it has been started again, and is not ready
+	// OOMKilled maps each container that is not ready since an OOM kill to its memory limit in bytes, which is 0 if it has none.
+	// One such kill counts, although Pods does not count it yet.
+	OOMKilled map[string]int64
 }
 
 // Crashes are the facts about the pods of one kind of add-on. They make no request while all add-ons are ready.
@@ -71,6 +74,7 @@ func (c *Crash) add(p *corev1.Pod) {
 	if p.DeletionTimestamp != nil || p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
 		return
 	}
+	c.addOOMKills(p)
 	for _, st := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		exit := cmp.Or(st.State.Terminated, st.LastTerminationState.Terminated)
 		// Unknown is how the kubelet reports a container that it lost in a reboot.
@@ -86,6 +90,20 @@ func (c *Crash) add(p *corev1.Pod) {
 			c.Reason, c.ExitCode, c.Running = collectors.OneLine(exit.Reason, 40), int(exit.ExitCode), st.State.Running != nil
 		}
 		return
+	}
+}
+
+func (c *Crash) addOOMKills(p *corev1.Pod) {
+	for _, st := range p.Status.ContainerStatuses {
+		exit := cmp.Or(st.State.Terminated, st.LastTerminationState.Terminated)
+		i := slices.IndexFunc(p.Spec.Containers, func(spec corev1.Container) bool { return spec.Name == st.Name })
+		if st.Ready || exit == nil || exit.Reason != "OOMKilled" || i < 0 {
+			continue
+		}
+		if c.OOMKilled == nil {
+			c.OOMKilled = map[string]int64{}
+		}
+		c.OOMKilled[strings.Clone(st.Name)] = max(c.OOMKilled[st.Name], p.Spec.Containers[i].Resources.Limits.Memory().Value())
 	}
 }
 
