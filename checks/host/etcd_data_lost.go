@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/provenance"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
@@ -27,7 +28,7 @@ var EtcdDataLost = &checks.Check{
 	Title:     "etcd still has the cluster's data",
 	Doc:       etcdDataLostDoc,
 	Observes:  condition.DataLost,
-	Needs:     []collectors.Any{host.Nodes, host.Storage, host.Peers, host.Named},
+	Needs:     []collectors.Any{host.Nodes, host.Storage, host.Peers, host.Named, healthy.Given},
 	Remedies: []checks.Remedy{
 		findData,
 		{

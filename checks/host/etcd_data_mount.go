@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
@@ -14,7 +15,7 @@ import (
 // right data, so each gets a command.
 func remountData(m host.Manifest, dir string, isOnlyMember bool) []checks.Remedy {
 	volume, found := staticetcd.UnusedVolume(m)
-	if !found || !isOnlyMember {
+	if !found || !isOnlyMember || staticetcd.IsTemporary(volume.Host) {
 		return []checks.Remedy{{
 			Title: "make --data-dir match the mountPath of the data volume", Command: "vi {manifest}",
 			Risk: checks.Dangerous, Where: effect.Node, Effect: effect.EditManifest,
@@ -34,15 +35,27 @@ func remountData(m host.Manifest, dir string, isOnlyMember bool) []checks.Remedy
 		}}
 	}
 	remedies := use(volume.Host, "set --data-dir="+volume.Inside, effect.EditManifest)
-	if dir != volume.Host {
+	switch {
+	case dir == volume.Host:
+	case staticetcd.IsTemporary(dir):
+		remedies = append(remedies, checks.Remedy{
+			Title: "move " + dir + " to a permanent place, such as /var/lib/etcd-restored, and give that to ktriage fix manifest etcd --use-data",
+			If:    dir + " has the data that the cluster is to use",
+			Risk:  checks.Dangerous, Where: effect.Node, Effect: effect.BootstrapEtcd,
+		})
+	default:
 		remedies = append(remedies, use(dir, "mount it, and set --data-dir="+volume.Inside, effect.BootstrapEtcd)...)
 	}
 	return remedies
 }
 
-// isOnlyMember reports whether nothing on the node points to other members.
+// isOnlyMember reports whether nothing on the node or in the record points to other members.
 func isOnlyMember(p *checks.Pass, n host.Node) bool {
 	peers, gap := checks.One(p, host.Peers)
 	files, _ := checks.One(p, host.Named) // without them, the endpoint is not known to be local
+	record, _ := checks.One(p, healthy.Given)
+	if len(record.ControlPlane()) > 1 {
+		return false
+	}
 	return gap == nil && !staticetcd.NamesOtherMembers(n, peers) && staticetcd.IsOwnEndpoint(n, files)
 }

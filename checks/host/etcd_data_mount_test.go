@@ -27,11 +27,20 @@ func TestEachDataDirectoryHasACommand(t *testing.T) {
 
 func TestNoCommandMovesAMemberWithPeersToOtherData(t *testing.T) {
 	for name, got := range map[string]string{
-		"a member with peers": remountData(unmountedManifest("/new", "/old"), "/new", false)[0].Command,
-		"no volume at all":    remountData(host.Manifest{Args: []string{"--data-dir=/new"}}, "/new", true)[0].Command,
+		"a temporary volume":     remountData(unmountedManifest("/new", "/tmp/old"), "/new", true)[0].Command,
+		"a volume for snapshots": remountData(host.Manifest{Mounts: []host.Mount{{Inside: "/backup", Host: "/backup"}}}, "/new", true)[0].Command,
+		"a member with peers":    remountData(unmountedManifest("/new", "/old"), "/new", false)[0].Command,
+		"no volume at all":       remountData(host.Manifest{Args: []string{"--data-dir=/new"}}, "/new", true)[0].Command,
 	} {
 		if got != "vi {manifest}" {
 			t.Errorf("%s: got %q", name, got)
 		}
+	}
+}
+
+func TestATemporaryDirectoryMustBeMovedFirst(t *testing.T) {
+	remedies := remountData(unmountedManifest("/tmp/restored", "/earlier"), "/tmp/restored", true)
+	if last := remedies[len(remedies)-1]; last.Action != nil || !strings.HasPrefix(last.Title, "move /tmp/restored") {
+		t.Errorf("got %+v", last)
 	}
 }

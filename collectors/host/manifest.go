@@ -25,6 +25,9 @@ type Manifest struct {
 	Mounts  []Mount  `json:"mounts,omitempty"`  // what it sees of the node's files
 	Ignored bool     `json:"ignored,omitempty"` // its name begins with a dot: the kubelet passes it over
 
+	// EtcdDataMount is the mountPath of kubeadm's volume etcd-data.
+	EtcdDataMount string `json:"etcdDataMount,omitempty"`
+
 	Namespace   string   `json:"namespace,omitempty"`
 	Image       string   `json:"image,omitempty"`
 	MemoryLimit string   `json:"memoryLimit,omitempty"`
@@ -205,6 +208,9 @@ func ParseManifest(path string, b []byte) Manifest {
 		}
 		for _, v := range c.VolumeMounts {
 			m.MountPaths = append(m.MountPaths, v.MountPath)
+			if v.Name == "etcd-data" {
+				m.EtcdDataMount = v.MountPath
+			}
 			defined := false
 			for _, w := range pod.Spec.Volumes {
 				defined = defined || w.Name == v.Name

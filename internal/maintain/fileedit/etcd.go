@@ -100,8 +100,8 @@ func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
 	n := e.node
 	switch readers := e.readers(v); {
 	case e.Kind == edit.Manifest:
-		if d == txn.Back && e.undo && !e.unfinished && e.bringsDataBack() {
-			return errors.New("the previous manifest would start etcd with an empty database, and the kubelets would delete their pods")
+		if why := e.WhyFinal(); why != "" && d == txn.Back {
+			return errors.New(why)
 		}
 		err = n.checkStart(e.pod(d))
 		for _, it := range e.Entry.Items {

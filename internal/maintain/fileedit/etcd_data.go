@@ -7,10 +7,12 @@ import (
 	"os"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -39,11 +41,10 @@ func (e *Edit) planUseData(ctx context.Context, f *edit.File) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", present.path, err)
 	}
-	if !path.IsAbs(dir) || !n.holdsMember(dir) {
-		return usererr.Hint(fmt.Errorf("%s is not the data directory of an etcd member", dir), "it needs member/snap/db, and a file in member/wal")
+	if err := n.checkDataDirectory(dir, path.Clean(volume.Host)); err != nil {
+		return err
 	}
-	changes := []edit.Change{{Op: edit.SetFlag, Name: "data-dir", Value: volume.Inside}, {Op: edit.Remount, Name: volume.Inside, Value: dir}}
-	text, err := content.Apply(edit.Manifest, present.content, changes, n.stat)
+	text, err := content.Apply(edit.Manifest, present.content, mountData(present.pod, volume, dir), n.stat)
 	if err != nil {
 		return fmt.Errorf("%s: %w", present.path, err)
 	}
@@ -55,9 +56,70 @@ func (e *Edit) planUseData(ctx context.Context, f *edit.File) error {
 		return fmt.Errorf("%s must not start on %s: %s", f.Name, dir, difference)
 	}
 	e.Pod, e.Main, e.Running = f.Name, present.path, present.path
-	e.notes = []string{"WARNING: what etcd has written inside its container is deleted with that container"}
+	e.notes = append(n.describeAge(dir, volume.Host, setting(present.pod, "data-dir")),
+		"WARNING: what etcd has written inside its container is deleted with that container")
 	return e.add(present.path, present.content, text)
 }
+
+// mountData returns the changes that put etcd's data directory on a volume, and that volume on a directory of the node.
+func mountData(pod *content.Pod, volume host.Mount, dir string) []edit.Change {
+	changes := []edit.Change{{Op: edit.SetFlag, Name: "data-dir", Value: volume.Inside}, {Op: edit.Remount, Name: volume.Inside, Value: dir}}
+	for _, m := range pod.Container().VolumeMounts {
+		// With kubeadm's DirectoryOrCreate, etcd would start empty whenever the directory's disk is not mounted.
+		if m.MountPath == volume.Inside && dir != path.Clean(volume.Host) {
+			changes = append(changes, edit.Change{Op: edit.Set, Name: fmt.Sprintf("spec.volumes[name=%q].hostPath.type", m.Name), Value: "Directory"})
+		}
+	}
+	return changes
+}
+
+// checkDataDirectory refuses a directory that etcd cannot use for good. own is the one on the member's volume.
+func (n *Node) checkDataDirectory(dir, own string) error {
+	if !path.IsAbs(dir) || !n.holdsMember(dir) {
+		return usererr.Hint(fmt.Errorf("%s is not the data directory of an etcd member", dir), "it needs member/snap/db, and a file in member/wal")
+	}
+	if staticetcd.IsTemporary(dir) {
+		return usererr.Hint(fmt.Errorf("%s is a temporary directory, which a reboot may empty", dir), "move it first, for example to /var/lib/etcd-restored")
+	}
+	// The running etcd has founded a new cluster, so only the stored lists show the members of the real one.
+	for _, data := range []string{dir, own} {
+		members, err := boltfile.CountMembers(n.resolve(databaseIn(data))) // etcd reports a damaged database itself
+		if errors.Is(err, boltfile.ErrLocked) {
+			return fmt.Errorf("another etcd is running on %s", data)
+		}
+		if members > 1 && dir != own {
+			return usererr.Hint(fmt.Errorf("the data in %s is of a cluster with %d members, which must not have different data", data, members),
+				"to restore a snapshot, use ktriage etcd restore-runbook")
+		}
+	}
+	return nil
+}
+
+// describeAge says when a data directory was last written, and warns of each other one that was written later.
+func (n *Node) describeAge(dir string, others ...string) []string {
+	written := n.lastWALWrite(dir)
+	notes := []string{fmt.Sprintf("the data in %s was last written at %s UTC", dir, written.Format(time.DateTime))}
+	for _, other := range slices.Compact(others) {
+		if later := n.lastWALWrite(other); later.After(written) {
+			notes = append(notes, fmt.Sprintf("WARNING: %s was written later, at %s UTC; the kubelets delete the pods that %s lacks",
+				other, later.Format(time.DateTime), dir))
+		}
+	}
+	return notes
+}
+
+// lastWALWrite is zero for a data directory without a WAL.
+func (n *Node) lastWALWrite(dir string) (last time.Time) {
+	files, _ := os.ReadDir(n.resolve(path.Join(dir, "member/wal"))) // without it, there is no WAL
+	for _, f := range files {
+		if info, err := f.Info(); err == nil && isWAL(f) && info.ModTime().After(last) {
+			last = info.ModTime().UTC()
+		}
+	}
+	return last
+}
+
+func databaseIn(dir string) string { return path.Join(dir, "member/snap/db") }
 
 // checkLacksData returns the volume that was meant for the data of a sole member whose data directory is on no volume.
 func (n *Node) checkLacksData(ctx context.Context, m manifest) (host.Mount, error) {
@@ -81,9 +143,8 @@ func (n *Node) checkLacksData(ctx context.Context, m manifest) (host.Mount, erro
 
 // holdsMember reports whether a directory has a database and a WAL.
 func (n *Node) holdsMember(dir string) bool {
-	database, err := os.Stat(n.resolve(path.Join(dir, "member/snap/db")))
-	files, _ := os.ReadDir(n.resolve(path.Join(dir, "member/wal"))) // without it, there is no WAL
-	return err == nil && database.Size() > 0 && slices.ContainsFunc(files, isWAL)
+	database, err := os.Stat(n.resolve(databaseIn(dir)))
+	return err == nil && database.Size() > 0 && !n.lastWALWrite(dir).IsZero()
 }
 
 // keepsDataInContainer reports whether a pod is an etcd whose data ends with it. pod may be nil.
@@ -96,10 +157,18 @@ func (e *Edit) bringsDataBack() bool {
 	return e.Kind == edit.Manifest && keepsDataInContainer(e.pod(txn.Back)) && e.pod(txn.Forward) != nil && !keepsDataInContainer(e.pod(txn.Forward))
 }
 
+// WhyFinal implements [txn.Finalizer].
+func (e *Edit) WhyFinal() string {
+	if e.bringsDataBack() {
+		return "the previous manifest would start etcd with an empty database, and the kubelets would delete their pods"
+	}
+	return ""
+}
+
 // verifyDataIsBack waits only for etcd. Its clients have cached the empty database, and their failures are no reason to return to that.
 func (e *Edit) verifyDataIsBack(ctx context.Context) error {
 	alone := *e
-	alone.Healthy = nil
+	alone.excused = slices.DeleteFunc(e.before.names(), func(name string) bool { return name == e.Pod })
 	if _, _, err := alone.awaitHealthy(ctx, txn.Forward, errors.New("nothing could be observed")); err != nil {
 		return err
 	}

@@ -1,30 +1,96 @@
 package fileedit
 
 import (
+	"os"
 	"strings"
 	"testing"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
 )
 
-func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
-	const file, command = manifests + "etcd.yaml", "manifest etcd --use-data "
+const etcdManifest, useData = manifests + "etcd.yaml", "manifest etcd --use-data "
+
+// newUnmountedRig returns a node whose etcd has its --data-dir on no volume. That directory has data on the node.
+func newUnmountedRig(t *testing.T, flags ...string) *serviceRig {
 	r := newServiceRig(t, "/restored/member/snap/db", "data", "/restored/member/wal/0.wal", "")
 	r.allowSmall = true
-	unmounted := func(flags ...string) string {
-		text := r.Manifest("etcd", append(flags, "--cert-file=/etc/kubernetes/scheduler.conf")...)
-		return strings.Replace(text, "--data-dir=/var/lib/etcd", "--data-dir=/restored", 1)
-	}
-	r.fails(r.fix(command+"/restored"), "may have data on a volume")
-	r.must(r.Write(file, unmounted("--initial-cluster=cp-1=https://a,cp-2=https://b")))
-	r.fails(r.fix(command+"/restored"), "other members")
-	r.must(r.Write(file, unmounted()))
-	r.fails(r.fix(command+"/var/lib/etcd"), "is not the data directory") // it has no database
-	r.fails(r.fix("manifest etcd --set-flag data-dir=/var/lib/etcd"), "other data")
-	r.holds(file, unmounted())
+	text := r.Manifest("etcd", append(flags, "--cert-file=/etc/kubernetes/scheduler.conf")...)
+	r.must(r.Write(etcdManifest, strings.Replace(text, "--data-dir=/var/lib/etcd", "--data-dir=/restored", 1)))
+	return r
+}
 
-	r.must(r.fix(command + "/restored"))
+// openDatabase creates the database of a data directory, with some members. It is locked until it is closed.
+func (r *rig) openDatabase(dir string, members ...string) *bolt.DB {
+	r.must(r.Write(databaseIn(dir), ""))
+	db, err := bolt.Open(r.Root+databaseIn(dir), 0o600, nil)
+	r.must(err)
+	r.must(db.Update(func(tx *bolt.Tx) error {
+		bucket, err := tx.CreateBucket([]byte("members"))
+		for _, id := range members {
+			r.must(bucket.Put([]byte(id), []byte("{}")))
+		}
+		return err
+	}))
+	return db
+}
+
+func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
+	r := newUnmountedRig(t)
+	r.must(os.Chtimes(r.Root+"/restored/member/wal/0.wal", time.Time{}, time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)))
+	r.must(r.fix(useData + "/restored"))
+	r.says("/restored was last written at 2020-01-02 03:04:05 UTC")
+	r.says("WARNING: /var/lib/etcd was written later")
 	r.says("restart the API server")
-	if got := r.text(file); !strings.Contains(got, "--data-dir=/var/lib/etcd\n") || !strings.Contains(got, "path: /restored") {
-		t.Errorf("got this manifest, want the directory mounted at the data directory:\n%s", got)
+	r.says("it cannot be undone")
+	for _, want := range []string{"--data-dir=/var/lib/etcd\n", "path: /restored", "type: Directory"} {
+		if got := r.text(etcdManifest); !strings.Contains(got, want) {
+			t.Errorf("the manifest lacks %q:\n%s", want, got)
+		}
 	}
 	r.fails(r.undo(), "empty database")
+}
+
+func TestUnsuitableDataIsRefused(t *testing.T) {
+	r := newUnmountedRig(t)
+	before := r.text(etcdManifest)
+	r.fails(r.fix(useData+"/var/lib/etcd"), "is not the data directory") // it has no database
+	r.fails(r.fix("manifest etcd --set-flag data-dir=/var/lib/etcd"), "other data")
+
+	r.must(r.Write("/tmp/restored/member/wal/0.wal", ""))
+	r.must(r.openDatabase("/tmp/restored", "a").Close())
+	r.fails(r.fix(useData+"/tmp/restored"), "temporary directory")
+
+	inUse := r.openDatabase("/restored", "a")
+	r.fails(r.fix(useData+"/restored"), "another etcd is running")
+	r.must(inUse.Close())
+
+	r.must(r.openDatabase("/var/lib/etcd", "a", "b", "c").Close())
+	r.fails(r.fix(useData+"/restored"), "a cluster with 3 members")
+	r.holds(etcdManifest, before)
+	r.must(r.fix(useData + "/var/lib/etcd")) // the member's own data
+	r.fails(r.fix(useData+"/restored"), "may have data on a volume")
+}
+
+func TestAMemberWithPeersIsNotGivenOtherData(t *testing.T) {
+	r := newUnmountedRig(t, "--initial-cluster=cp-1=https://a,cp-2=https://b")
+	r.fails(r.fix(useData+"/restored"), "other members")
+}
+
+func TestEtcdKeepsItsDataIfAClientFails(t *testing.T) {
+	r := newUnmountedRig(t)
+	r.runner.Timeout = 3 * time.Second
+	r.at["verifying"] = func() error { return r.Write(manifests+"kube-scheduler.yaml", r.Manifest("kube-scheduler", "--crash")) }
+	r.must(r.fix(useData + "/restored"))
+	r.says("etcd is healthy")
+}
+
+func TestEtcdNeverReturnsToTheEmptyDatabase(t *testing.T) {
+	r := newUnmountedRig(t, "--unready")
+	r.runner.Timeout = time.Second
+	r.fails(r.fix(useData+"/restored"), "NOT restored: the previous manifest would start etcd with an empty database")
+	r.fails(r.undo(), "empty database")
+	if got := r.text(etcdManifest); !strings.Contains(got, "path: /restored") {
+		t.Errorf("the manifest was restored:\n%s", got)
+	}
 }

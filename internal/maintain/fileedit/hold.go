@@ -85,6 +85,9 @@ func (e *Edit) holdWarnings(d txn.Direction) (notes []string) {
 	if d == txn.Forward && e.encrypts() {
 		notes = append(notes, "WARNING: once it has run with this --"+encryption+", the edit is not restored automatically, even on Ctrl-C")
 	}
+	if why := e.WhyFinal(); d == txn.Forward && why != "" {
+		notes = append(notes, "WARNING: the edit is never restored, even on Ctrl-C, because "+why)
+	}
 	if dir := e.migratedDirectory(); dir != "" {
 		notes = append(notes, "WARNING: the edit's image can migrate the data in "+dir+", which the previous image may then be unable to read; once it has run, the edit is not restored automatically")
 	}

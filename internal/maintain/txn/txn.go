@@ -64,6 +64,12 @@ type UndoLimiter interface {
 	UndoLimit(context.Context) string
 }
 
+// A Finalizer is a Target that refuses every undo of some edits.
+type Finalizer interface {
+	// WhyFinal says why the edit cannot be undone. It is empty if it can be.
+	WhyFinal() string
+}
+
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
 type Exerciser interface {
 	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
@@ -185,6 +191,10 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 
 // printUndo prints the undo command, after what it cannot do.
 func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
+	if final, ok := t.(Finalizer); ok && final.WhyFinal() != "" {
+		fmt.Fprintf(r.Console.Stdout, "it cannot be undone: %s\n", clean(final.WhyFinal()))
+		return
+	}
 	lead := "to undo it"
 	if limiter, ok := t.(UndoLimiter); ok {
 		if limit := limiter.UndoLimit(ctx); limit != "" {

@@ -20,10 +20,13 @@ func IsOwnEndpoint(n host.Node, files host.Files) bool {
 	return files.Endpoint == net.JoinHostPort(n.Advertised(), n.Port())
 }
 
-// UnusedVolume returns the only hostPath of etcd's pod that no flag refers to. If --data-dir is on no volume, that was meant for the data.
+// UnusedVolume returns the hostPath that was meant for etcd's data, if no flag refers to it. It has kubeadm's name or path.
+// Another unused volume may be one for snapshots.
 func UnusedVolume(m host.Manifest) (host.Mount, bool) {
 	unused := slices.DeleteFunc(slices.Clone(m.Mounts), func(x host.Mount) bool {
-		return slices.ContainsFunc(m.Args, func(arg string) bool {
+		const defaultDir = "/var/lib/etcd"
+		isForData := x.Inside == m.EtcdDataMount || x.Inside == defaultDir || x.Host == defaultDir
+		return !isForData || slices.ContainsFunc(m.Args, func(arg string) bool {
 			_, value, _ := strings.Cut(arg, "=")
 			return kube.IsMounted([]string{x.Inside}, value)
 		})
@@ -32,4 +35,9 @@ func UnusedVolume(m host.Manifest) (host.Mount, bool) {
 		return host.Mount{}, false
 	}
 	return unused[0], true
+}
+
+// IsTemporary reports whether a directory is one that a reboot or systemd-tmpfiles empties.
+func IsTemporary(dir string) bool {
+	return kube.IsMounted([]string{"/tmp", "/var/tmp", "/run", "/var/run", "/dev/shm"}, dir)
 }
