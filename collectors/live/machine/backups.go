@@ -121,7 +121,7 @@ func (s backupSearch) copies(file string, edited time.Time) (out []foundCopy) {
 			continue
 		}
 		b := host.Backup{Of: file, Path: found, Modified: info.ModTime().UTC(), Saved: info.ModTime().UTC()}
-		if made := changeTime(info); made.After(b.Saved) && made.Sub(edited) < time.Second { // sed -i.bak renames after it writes
+		if made := changeTime(info); made.After(b.Saved) && made.Sub(edited) < writeTime && made.Sub(s.lastWrite(file)) < writeTime { // sed -i.bak renames after it writes
 			b.Saved = made.UTC()
 		}
 		_, hasSuffix := isCopyName(path.Base(found), file)

@@ -50,7 +50,7 @@ func (s *Source) findManifestCopies(n *host.Node) {
 		if m := parseManifest(file, b); m.Broken == "" && m.Pod == string(m.Role) && slices.Contains(lost, m.Role) {
 			content, _ := yaml.YAMLToJSON(b) // it has just been parsed
 			m.Modified, contents[file] = modified.UTC(), string(content)
-			copies = append(copies, host.ManifestCopy{Manifest: m, Saved: s.savedAt(file)})
+			copies = append(copies, host.ManifestCopy{Manifest: m, Saved: s.savedBefore(file, manifestPath(*n, m.Role))})
 		}
 	}
 	slices.SortStableFunc(copies, func(a, b host.ManifestCopy) int { return b.Modified.Compare(a.Modified) })

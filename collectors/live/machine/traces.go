@@ -74,16 +74,21 @@ func (s traceSearch) ofRecent(v host.Version, inUse []host.Version) *host.Traces
 // ofManifests returns the traces of the manifests that are missing or invalid.
 func (s traceSearch) ofManifests(lost []host.Role) (all []host.LostManifest) {
 	for _, r := range lost {
-		file := path.Join(s.found.Folder, string(r)+".yaml")
-		if m, exists := s.found.Manifest(r); exists {
-			file = m.Path
-		}
+		file := manifestPath(s.found, r)
 		traces := append(s.rewrite(file), s.newPods(r)...)
 		if traces = sortedBefore(traces, s.lastWrite(file)); len(traces) > 0 {
 			all = append(all, host.LostManifest{Role: r, Traces: traces})
 		}
 	}
 	return all
+}
+
+// manifestPath returns where a component's manifest is, or where kubeadm puts it.
+func manifestPath(n host.Node, r host.Role) string {
+	if m, exists := n.Manifest(r); exists {
+		return m.Path
+	}
+	return path.Join(n.Folder, string(r)+".yaml")
 }
 
 func sortedBefore(traces host.Traces, end time.Time) host.Traces {
@@ -193,7 +198,8 @@ func (s traceSearch) loggedStarts(r host.Role) (starts []time.Time) {
 	return starts
 }
 
-// newPods returns a trace for each time that a component's pod has got another UID.
+// newPods returns a trace for each time that a component's pod has got another UID. The first start that the journal has
+// counts too, unless the node was booting.
 func (s traceSearch) newPods(r host.Role) (traces host.Traces) {
 	upgrades := s.upgrades(kubeadmManifests + "*/" + string(r) + ".yaml")
 	var previous string
@@ -202,8 +208,11 @@ func (s traceSearch) newPods(r host.Role) (traces host.Traces) {
 		if m == nil || !strings.EqualFold(m[1], string(r)+"-"+s.found.Name) {
 			continue
 		}
-		if previous != "" && m[2] != previous {
+		if m[2] != previous {
 			t := host.Trace{Kind: host.NewPodTrace, At: e.At.UTC()}
+			if previous == "" {
+				t = s.restarts([]time.Time{e.At}, time.Time{})[0]
+			}
 			isCause := func(upgrade time.Time) bool { return t.At.After(upgrade) && t.At.Sub(upgrade) < upgradeTime }
 			if i := slices.IndexFunc(upgrades, isCause); i >= 0 {
 				t.Kind = host.UpgradeTrace

@@ -79,8 +79,16 @@ func TestOnlyAnotherUIDIsATraceOfAManifest(t *testing.T) {
 		search.entries[runtimeLog] = []journal.Entry{
 			started(50, "etcd-cp-1", first), started(40, "etcd-events-cp-1", second), started(30, "etcd-cp-1", first), edited, started(10, "etcd-cp-1", second),
 		}
-		if got := search.newPods(host.Etcd); len(got) != 1 || !got[0].At.Equal(edited.At) || got[0].Kind != host.NewPodTrace {
-			t.Errorf("%s: got %v, want only the start at %s", format, got, edited.At)
+		got := search.newPods(host.Etcd)
+		if len(got) != 2 || !got[1].At.Equal(edited.At) || got[1].Kind != host.NewPodTrace {
+			t.Errorf("%s: got %v, want the first start and the one at %s", format, got, edited.At)
+		}
+		search.entries[runtimeLog] = []journal.Entry{edited}
+		for minutesUp, want := range map[float64]bool{21: false, 5000: true} {
+			search.found.Uptime = minutesUp * 60
+			if got := search.newPods(host.Etcd).Since(minutesAgo(60)); (got != nil) != want {
+				t.Errorf("the only start in the journal, %v minutes after a boot: got the trace %v", minutesUp, got)
+			}
 		}
 	}
 }
@@ -128,5 +136,21 @@ func TestTheCorrectionOfALogDirectoryThatIsInUseIsRefused(t *testing.T) {
 		if v.Correction == nil || v.Correction.Forecast.IsRefused != want {
 			t.Errorf("%s: got %+v", dir, v.Correction)
 		}
+	}
+}
+
+func TestACopyThatWasTouchedAfterTheLossIsAsOldAsItsContent(t *testing.T) {
+	const lost, copied = "/var/lib/kubelet/config.yaml", "/root/config.yaml.bak"
+	root := t.TempDir()
+	writeDated(t, root, datedFile{"/var/lib/kubelet/other", "", 0}, datedFile{copied, "a", time.Hour})
+	s := newSource(Config{Root: root}, nil)
+	if got := s.savedBefore(copied, lost); got.Before(minutesAgo(1)) {
+		t.Errorf("moved at the time of the loss: got %s", got)
+	}
+	if err := os.Chtimes(root+"/var/lib/kubelet", time.Time{}, minutesAgo(10)); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.savedBefore(copied, lost); got.After(minutesAgo(59)) {
+		t.Errorf("moved after the loss: got %s", got)
 	}
 }

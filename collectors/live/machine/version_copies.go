@@ -57,7 +57,7 @@ func (s backupSearch) copiesOfKind(v host.Version, hasName func(name string) boo
 	for _, file := range s.find(places, func(dir, name string) bool { return hasName(name) && path.Join(dir, name) != v.Path }) {
 		text, modified, err := trusted.Read(s.at(file), s.at(unfinished.ConfigDir), maxCopySize)
 		if err == nil && hasKindOf(v, text) && content.IsValid(v.Type, text) {
-			copies = append(copies, host.VersionBackup{Path: file, Digest: host.TextDigest(text), Saved: s.savedAt(file), Modified: modified.UTC()})
+			copies = append(copies, host.VersionBackup{Path: file, Digest: host.TextDigest(text), Saved: s.savedBefore(file, v.Path), Modified: modified.UTC()})
 		}
 	}
 	sortNewestFirst(copies)
@@ -106,6 +106,15 @@ func (s *Source) savedAt(file string) time.Time {
 		return time.Time{}
 	}
 	return changeTime(info).UTC()
+}
+
+// savedBefore returns the latest time at which a copy can have had the content of a lost or damaged file. A copy that was
+// moved, or got another mode, after the loss is only as new as its content.
+func (s *Source) savedBefore(copied, lost string) time.Time {
+	if saved := s.savedAt(copied); saved.Sub(s.lastWrite(lost)) < writeTime {
+		return saved
+	}
+	return s.lastWrite(copied)
 }
 
 // kubeletEnvironments are the directories of the environment files that kubeadm's drop-in names.

@@ -200,7 +200,7 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 		// A healthy run records neither of these states, so the record goes on carrying the content from before.
 		isOutdated := (isOptional || v.HasCredential) && record.SeenAt(p).Before(n.lastRecorded(record))
 		if !isOutdated && !n.isSuperseded(v, p, record) {
-			return all.recordedOrNewer(n, v, p, record.SeenAt(p))
+			return all.recordedOrNewer(n, v, p, record)
 		}
 	}
 	if isOptional && (v.Backup == nil || n.at.Sub(v.Backup.Saved) > recent) {
@@ -226,7 +226,8 @@ func backupOf(v host.Version) Copy {
 }
 
 // recordedOrNewer returns the content that a healthy run saw at some time, unless another source has what the file held later.
-func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, seen time.Time) Copy {
+func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, record *healthy.Record) Copy {
+	seen := record.SeenAt(p)
 	mayHaveChanged := v.TraceSince(seen) != nil
 	if b := v.Backup; b != nil && b.Saved.After(seen) {
 		hasEarlierContent := !b.Modified.IsZero() && b.Modified.Before(p.Changed) // an old copy that was moved
@@ -237,8 +238,14 @@ func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, seen t
 			return backupOf(v)
 		}
 	}
-	// The operator has made the same change on the other nodes, on which it works.
-	if shared := all.onReplicas(n, v); mayHaveChanged && shared.Digest != p.File.Digest && shared.written.After(seen) {
+	// The operator has made the same change on the other nodes, on which it works. This node must have had no settings of its own.
+	shared := all.onReplicas(n, v)
+	hadOtherContent := func(replica string) bool {
+		theirs := recorded(record, replica, v.Path)
+		return theirs == nil || theirs.File.Digest != p.File.Digest
+	}
+	isNewer := shared.Digest != p.File.Digest && shared.written.After(seen)
+	if mayHaveChanged && isNewer && !slices.ContainsFunc(shared.Nodes, hadOtherContent) {
 		return shared
 	}
 	return Copy{Source: Record, Digest: p.File.Digest, Healthy: seen}

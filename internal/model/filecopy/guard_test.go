@@ -1,6 +1,8 @@
 package filecopy
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,8 +18,6 @@ func restartedAgo(age time.Duration) host.Traces {
 
 func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 	// The record is an hour old, and the file was changed half an hour ago.
-	record := recordOf(healthy.File{Path: policy, Digest: "recorded"})
-	record.Setup.Parts[0].Changed = now.Add(-2 * time.Hour)
 	backup := func(digest string, saved, modified time.Duration) *host.VersionBackup {
 		return &host.VersionBackup{Digest: digest, Saved: now.Add(-saved), Modified: now.Add(-modified)}
 	}
@@ -25,6 +25,7 @@ func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 	for name, tt := range map[string]struct {
 		backup     *host.VersionBackup
 		replicas   []host.Version
+		theyHad    string // the replicas' digest in the record, if it differs from the node's
 		want       string
 		isOutdated bool
 	}{
@@ -34,14 +35,20 @@ func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 		"an old copy was moved":         {backup: backup("old", time.Minute, 100*time.Hour), want: "recorded", isOutdated: true},
 		"a later copy of the same":      {backup: backup("recorded", time.Minute, time.Minute), want: "recorded"},
 		"the replicas have the change":  {replicas: []host.Version{changed, changed}, want: "changed"},
+		"the node had its own settings": {replicas: []host.Version{changed, changed}, theyHad: "plain", want: "recorded", isOutdated: true},
 		"the replicas lack it":          {replicas: []host.Version{unchanged, unchanged}, want: "recorded", isOutdated: true},
 	} {
 		lost := host.Version{Role: host.APIServer, Type: host.ComponentFile, Path: policy, Missing: true, Backup: tt.backup, Traces: new(restartedAgo(30 * time.Minute))}
+		record := recordOf(healthy.File{Path: policy, Digest: "recorded"})
+		record.Setup.Parts[0].Changed = now.Add(-2 * time.Hour)
 		all := Nodes{node("cp-1", lost)}
 		for i, v := range tt.replicas {
-			all = append(all, node(string(rune('a'+i)), v))
+			name := string(rune('a' + i))
+			all = append(all, node(name, v))
+			record.Setup.Parts = append(record.Setup.Parts, healthy.Part{Name: name, File: healthy.File{Path: policy, Digest: cmp.Or(tt.theyHad, "recorded")}})
 		}
 		got := all.Restorable(all.Changes(record), nothingStored)
+		got = slices.DeleteFunc(got, func(x Change) bool { return x.Node != "cp-1" })
 		if len(got) != 1 || got[0].Good.Digest != tt.want || (got[0].Outdated != nil) != tt.isOutdated {
 			t.Errorf("%s: got %+v, want %q", name, got, tt.want)
 		}
