@@ -218,6 +218,9 @@ func (a *addon) failedAfterRollout(w graph.Workload) {
 	d := a.differs(w.Ref, "", "was edited, and none of its pods is ready")
 	d.Needed, d.Edit, d.Source = false, model.Custom, ""
 	words := [][]string{{"unknown flag"}, {"invalid argument", "flag"}, {"executable file not found"}, {"exec", "no such file or directory"}}
+	for i := range words { // other programs have such errors too
+		words[i] = append(words[i], w.Ref.Name)
+	}
 	d.Words = slices.Clone(words)
 	for _, c := range slices.Concat(w.Spec.InitContainers, w.Spec.Containers) {
 		d.Words = append(d.Words, []string{c.Image})

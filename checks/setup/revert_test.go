@@ -260,5 +260,11 @@ func TestADaemonSetThatRolledOutIsRolledBackOnlyForAnError(t *testing.T) {
 		if got := candidate != nil && !candidate.IsUnrivaled; got != tt.needsError {
 			t.Errorf("%s: needs an error: got %t, want %t", tt.name, got, tt.needsError)
 		}
+		if tt.needsError {
+			suspect := model.Suspect{Words: candidate.Words}
+			if suspect.MentionedIn("kubelet: unknown flag: --x") || !suspect.MentionedIn("DaemonSet kube-system/kube-proxy\nunknown flag: --x") {
+				t.Errorf("%s: got the words %q, want them to match only its own errors", tt.name, candidate.Words)
+			}
+		}
 	}
 }
