@@ -203,8 +203,7 @@ func clusterOf(r result, n *pki.Node, nodes []*pki.Node) pki.Cluster {
 		}
 		if own, _ := host.Nodes.One(view); own.Name == n.Name {
 			peers, gap := host.Peers.One(view)
-			// If etcd does not answer, the peers are those of --initial-cluster, which on a first node lists no other.
-			cluster.HasNoPeers = gap == nil && len(peers) == 0 && len(cluster.Healthy.ControlPlane()) == 1
+			cluster.HasNoPeers = gap == nil && len(peers) == 0
 		}
 		served, _ := inventory.Served.Answers(view)
 		for _, answer := range served {

@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 )
@@ -219,7 +220,8 @@ func TestCredentialsRestartEtcdToFinishARotation(t *testing.T) {
 		r.must(r.Write(pkitest.Dir+file, files[pkitest.Dir+file]))
 	}
 	etcd := r.Container("etcd")
-	r.must(r.apply(r.read().Plan(pki.Cluster{HasNoPeers: true}).Edit()))
+	alone := &healthy.Record{Setup: healthy.Setup{Parts: []healthy.Part{{Kind: "etcd", Name: "cp-1", Aspect: "flags"}}}}
+	r.must(r.apply(r.read().Plan(pki.Cluster{HasNoPeers: true, Healthy: alone}).Edit()))
 	if plan := r.diagnose(); !plan.IsEmpty() || len(plan.Refused) > 0 {
 		t.Errorf("faults are left: %v %v", plan.Issues, plan.Refused)
 	}

@@ -32,7 +32,7 @@ type Cluster struct {
 	Healthy  *healthy.Record
 	Config   stored.Cluster
 	Replicas []*Node
-	// HasNoPeers says that the node's etcd is known to have no other member.
+	// HasNoPeers says that the node's etcd names no other member. If it does not answer, that comes from --initial-cluster.
 	HasNoPeers bool
 	// Served are the chains that servers have presented to the run.
 	Served [][]*x509.Certificate

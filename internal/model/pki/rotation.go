@@ -70,5 +70,6 @@ func (n *Node) issuedUnder(a *Authority) []Credential {
 func (n *Node) isOnlyControlPlaneNode(cluster Cluster) bool {
 	listsOthers := len(hostsIn(n.Flag(host.Etcd, "initial-cluster", ""))) > 1
 	isEndpoint := n.named.Endpoint == net.JoinHostPort(n.Advertised(), n.Port())
-	return cluster.HasNoPeers && len(cluster.Replicas) == 0 && !listsOthers && isEndpoint
+	wasAlone := len(cluster.Healthy.ControlPlane()) == 1
+	return wasAlone && cluster.HasNoPeers && len(cluster.Replicas) == 0 && !listsOthers && isEndpoint
 }

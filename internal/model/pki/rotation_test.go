@@ -179,7 +179,19 @@ func TestTheOnlyEtcdMemberFinishesItsRotation(t *testing.T) {
 	m := newMachine(pkitest.NewCluster(installed), 1)
 	m.backUp("etcd", m.Etcd)
 	m.take(newMachine(pkitest.NewCluster(now.Add(-time.Hour)), 1), "etcd/ca", "etcd/server")
-	plan := m.node().Plan(Cluster{HasNoPeers: true})
+	recordOf := func(nodes ...string) *healthy.Record {
+		r := &healthy.Record{}
+		for _, name := range nodes {
+			r.Setup.Parts = append(r.Setup.Parts, healthy.Part{Kind: "etcd", Name: name, Aspect: "flags"})
+		}
+		return r
+	}
+	for name, record := range map[string]*healthy.Record{"no record": nil, "three nodes": recordOf("cp-1", "cp-2", "cp-3")} {
+		if plan := m.node().Plan(Cluster{HasNoPeers: true, Healthy: record}); len(plan.Issues) > 0 {
+			t.Errorf("%s: got %q, want no new certificate", name, summary(plan))
+		}
+	}
+	plan := m.node().Plan(Cluster{HasNoPeers: true, Healthy: recordOf("cp-1")})
 	var got []Name
 	for _, i := range plan.Issues {
 		got = append(got, i.Name)
