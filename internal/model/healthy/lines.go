@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/parse/lcs"
 	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
 
@@ -22,35 +23,13 @@ func linesOf(text string) []string { return strings.Split(strings.TrimRight(text
 
 // compareLines returns the hunks between the longest common subsequence of two versions.
 func compareLines(old, now []string) (hunks []hunk) {
-	common := make([][]int, len(old)+1) // the length of that subsequence for old[i:] and now[j:]
-	for i := range common {
-		common[i] = make([]int, len(now)+1)
+	var next lcs.Match // the first lines after the last common one
+	for _, end := range append(lcs.Matches(old, now), lcs.Match{First: len(old), Second: len(now)}) {
+		run := hunk{at: next.Second, removed: old[next.First:end.First], added: now[next.Second:end.Second]}
+		hunks = append(hunks, run.split()...)
+		next = lcs.Match{First: end.First + 1, Second: end.Second + 1}
 	}
-	for i := len(old) - 1; i >= 0; i-- {
-		for j := len(now) - 1; j >= 0; j-- {
-			common[i][j] = max(common[i+1][j], common[i][j+1])
-			if old[i] == now[j] {
-				common[i][j] = common[i+1][j+1] + 1
-			}
-		}
-	}
-	var run hunk
-	for i, j := 0, 0; i < len(old) || j < len(now); {
-		switch {
-		case i < len(old) && j < len(now) && old[i] == now[j]:
-			hunks = append(hunks, run.split()...)
-			i++
-			j++
-			run = hunk{at: j}
-		case j == len(now) || (i < len(old) && common[i+1][j] >= common[i][j+1]):
-			run.removed = append(run.removed, old[i])
-			i++
-		default:
-			run.added = append(run.added, now[j])
-			j++
-		}
-	}
-	return append(hunks, run.split()...)
+	return hunks
 }
 
 // split separates the settings in a run of changed lines, because adjacent lines can be separate edits.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/lcs"
 )
 
 // A row is a line of the present file beside the same line of the copy. One of them is empty if only the other file has the line.
@@ -34,32 +35,12 @@ func splitLines(text []byte) (lines []string) {
 
 // compare aligns two files by their longest common subsequence.
 func compare(present, copied []string) (rows comparison) {
-	common := make([][]uint16, len(present)+1)
-	for i := range common {
-		common[i] = make([]uint16, len(copied)+1)
-	}
-	for i := range slices.Backward(present) {
-		for j := range slices.Backward(copied) {
-			common[i][j] = max(common[i+1][j], common[i][j+1])
-			if present[i] == copied[j] {
-				common[i][j] = common[i+1][j+1] + 1
-			}
-		}
-	}
-	var i, j, firstAdded, firstMissing int
-	for i < len(present) && j < len(copied) {
-		switch {
-		case present[i] == copied[j]:
-			rows = rows.withHunk(present[firstAdded:i], copied[firstMissing:j])
-			rows = append(rows, row{present: present[i], copied: copied[j]})
-			i++
-			j++
-			firstAdded, firstMissing = i, j
-		case common[i+1][j] >= common[i][j+1]:
-			i++
-		default:
-			j++
-		}
+	var firstAdded, firstMissing int
+	for _, m := range lcs.Matches(present, copied) {
+		rows = rows.withHunk(present[firstAdded:m.First], copied[firstMissing:m.Second])
+		rows = append(rows, row{present: present[m.First], copied: copied[m.Second]})
+		firstAdded = m.First + 1
+		firstMissing = m.Second + 1
 	}
 	return rows.withHunk(present[firstAdded:], copied[firstMissing:])
 }
