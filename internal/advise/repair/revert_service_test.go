@@ -2,11 +2,13 @@ package repair
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
@@ -60,6 +62,20 @@ func TestAnOverwrittenRuntimeConfigurationGetsItsLostSettingsBack(t *testing.T) 
 		}
 		if got := strings.Join(names, " "); got != want {
 			t.Errorf("of %d differences: got %q, want %q", count, got, want)
+		}
+	}
+	for name, alter := range map[string]func(*sibling.Change){
+		"the file was edited before": func(x *sibling.Change) { x.FollowsOtherEdit = true },
+		"most settings are kept": func(x *sibling.Change) {
+			x.Beside = setup.Values{"x.wrong": "1", "x.own": "1", "x.d": "1", "x.e": "1", "x.f": "1", "x.g": "1", "x.h": "1"}
+		},
+	} {
+		changes := slices.Clone(all)
+		for i := range changes {
+			alter(&changes[i])
+		}
+		if got := undoTogether(changes[0], changes, patient{}.undoOne).Action.(*edit.File).Changes; len(got) != 1 {
+			t.Errorf("%s: got %v, want only the blamed setting", name, got)
 		}
 	}
 }

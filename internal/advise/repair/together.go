@@ -86,6 +86,25 @@ func isLost(x sibling.Change) bool {
 // fewestLost is how many lost settings show that a file was overwritten, as by a package upgrade (heuristic).
 const fewestLost = 3
 
+// isOverwritten reports whether one write has replaced a whole file, so that none of its lost settings was removed on purpose.
+// The file must have lost more settings than it has kept, and show no sign of an edit before that write.
+func isOverwritten(inFile []sibling.Change) bool {
+	var lost, altered, present int
+	for _, x := range inFile {
+		switch {
+		case x.FollowsOtherEdit:
+			return false
+		case isLost(x):
+			lost++
+			present = len(x.Beside)
+		case x.Value != "":
+			altered++
+		}
+	}
+	kept := present - altered
+	return lost >= fewestLost && lost > kept
+}
+
 // newAddresses returns the addresses that have replaced others in a setting. One replacement usually covers a whole file.
 func newAddresses(x sibling.Change) []string {
 	if x.Others == "" {
@@ -127,7 +146,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 		return onAllNodes && hasEdit(undo(y))
 	}
 	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
-	wasOverwritten := len(slices.DeleteFunc(slices.Clone(inFile), func(y sibling.Change) bool { return !isLost(y) })) >= fewestLost
+	wasOverwritten := isOverwritten(inFile)
 	isPartial := replacesNetworkPlugins(append(inFile, x)) || slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) })
 	if hasEdit(r) && isPartial {
 		manual := byHand(x)

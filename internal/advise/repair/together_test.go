@@ -76,3 +76,29 @@ func TestTheReplicasValueKeepsAWorkingEntry(t *testing.T) {
 		t.Errorf("got %+v, want %s", r, want)
 	}
 }
+
+func TestAnUnknownPluginIsNoLoss(t *testing.T) {
+	for errors, want := range map[string]string{
+		`enable-admission-plugins plugin "PodSecurityPolicy" is unknown`: "",
+		`forbidden by PodSecurityPolicy`:                                 "admission by PodSecurityPolicy",
+	} {
+		x := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,PodSecurityPolicy", "NodeRestriction")
+		x.List = setup.RepairOfList(x.Forward(), errors)
+		if got := lossOf(restored(x)); got != want {
+			t.Errorf("%s: got the loss %q, want %q", errors, got, want)
+		}
+	}
+}
+
+func TestAnAdmissionConfigurationGoesOnlyWithThePluginsThatNeedIt(t *testing.T) {
+	file := recordedChange(condition.APIServer, sibling.Flags, "--admission-control-config-file", "/a.yaml", "")
+	for plugin, want := range map[string]int{"EventRateLimit": 1, "AlwaysPullImages": 0} {
+		plugins := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,"+plugin, "NodeRestriction")
+		if got := dependingOn(file, []sibling.Change{file, plugins}); len(got) != want {
+			t.Errorf("%s: got %d further changes with the file, want %d", plugin, len(got), want)
+		}
+		if got := dependingOn(plugins, []sibling.Change{file, plugins}); len(got) != 0 {
+			t.Errorf("%s: the file goes with the plugin", plugin)
+		}
+	}
+}

@@ -87,7 +87,12 @@ func lossOf(x sibling.Change) string {
 	if onlyCorrects && x.Name == "--enable-admission-plugins" { // a mistyped plugin protects nothing
 		return ""
 	}
-	return string(setup.ProtectionLost(x.Program, x.Back()))
+	back := x.Back()
+	if len(x.List.Unknown) > 0 {
+		isUnknown := func(entry string) bool { return slices.Contains(x.List.Unknown, entry) }
+		back.From = strings.Join(slices.DeleteFunc(strings.Split(back.From, ","), isUnknown), ",")
+	}
+	return string(setup.ProtectionLost(x.Program, back))
 }
 
 // copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.

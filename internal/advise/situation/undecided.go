@@ -18,7 +18,8 @@ func (x Situation) WithoutGuess(steps []advice.Step, p diagnose.Problem) []advic
 		return steps
 	}
 	isRepair := func(s advice.Step) bool { return s.Role == checks.Repair }
-	revert := edit.RevertOf(steps[slices.IndexFunc(steps, isRepair)].Action)
+	first := steps[slices.IndexFunc(steps, isRepair)]
+	revert := edit.RevertOf(first.Action)
 	if revert == nil {
 		return steps
 	}
@@ -37,22 +38,12 @@ func (x Situation) WithoutGuess(steps []advice.Step, p diagnose.Problem) []advic
 			checks.List(names, mostNamed)),
 		Command: "ktriage fix revert", Risk: checks.ReadOnly,
 	}
-	if hosts := revertHosts(steps[slices.IndexFunc(steps, isRepair)]); hosts != "" {
-		r.Command += " " + hosts
+	if first.Place.SSHFlag != "" {
+		r.Command += " " + first.Place.SSHFlag
 	}
 	rest := slices.DeleteFunc(slices.Clone(steps), isRepair)
 	if choose, ok := x.Step(r); ok {
 		return slices.Insert(rest, 0, choose)
 	}
 	return rest
-}
-
-// revertHosts returns the --ssh flag of a step's command, or "".
-func revertHosts(s advice.Step) string {
-	for word := range strings.FieldsSeq(s.Line.Text) {
-		if strings.HasPrefix(word, "--ssh=") {
-			return word
-		}
-	}
-	return ""
 }

@@ -25,6 +25,7 @@ func TestNoRepairPicksOneOfTwoEqualSuspects(t *testing.T) {
 	reverting := func(found ...string) []advice.Step {
 		step := advice.Step{Role: checks.Repair, Action: &edit.File{Revert: &edit.Revert{Found: found}}}
 		step.Line.Text = "ktriage fix revert 4f2a9c --ssh=cp-1"
+		step.Place.SSHFlag = "--ssh=cp-1"
 		return []advice.Step{step}
 	}
 	x := Run{Snapshot: snapshot}.Of(p.Root)

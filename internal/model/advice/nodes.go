@@ -70,7 +70,8 @@ func (s *Step) reach(at command.Place) {
 	for i, n := range nodes {
 		hosts[i] = cmp.Or(at.Logins[n], n)
 	}
-	at.Flags = func(command.Call) []string { return []string{"--ssh=" + command.Quote(strings.Join(hosts, ","))} }
+	s.Place.SSHFlag = "--ssh=" + command.Quote(strings.Join(hosts, ","))
+	at.Flags = func(command.Call) []string { return []string{s.Place.SSHFlag} }
 	line, _ := at.Call(args)
 	s.Line.Text, s.Place.SSH = line.Text, true
 }

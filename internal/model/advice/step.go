@@ -64,6 +64,8 @@ type Place struct {
 	Nodes []string // if the run knows them
 	// SSH says that the command is typed where ktriage ran, and logs in to the nodes by itself.
 	SSH bool
+	// SSHFlag is the --ssh flag with which the edit of a file does that.
+	SSHFlag string
 }
 
 // A Precondition is a clause that must hold or, with Unless, must not.

@@ -57,11 +57,23 @@ type ListRepair struct {
 	Value string
 	// Undecided has the differences of a list if nothing says which of them is the fault.
 	Undecided []EntryEdit
+	// Unknown lists the entries that the program does not know. They have no effect to lose.
+	Unknown []string
 }
 
 // RepairOfList takes back only the entries that an error names, or that are known to stop a function. For example, with
 // `plugin "PodSecurityPolicy" is unknown`, an AlwaysPullImages that was added earlier stays. change leads to the present value.
 func RepairOfList(change Change, errors string) ListRepair {
+	repair := repairOfEntries(change, errors)
+	for _, entry := range listEntries(change.To) {
+		if strings.Contains(errors, `"`+entry+`" is unknown`) { // source: k8s.io/apiserver, AdmissionOptions.Validate
+			repair.Unknown = append(repair.Unknown, entry)
+		}
+	}
+	return repair
+}
+
+func repairOfEntries(change Change, errors string) ListRepair {
 	name := strings.TrimPrefix(change.Setting, "--")
 	isIndependent := matchesAny(independentLists, name)
 	if change.To == "" || !(isIndependent || matchesAny(jointLists, name)) {
@@ -202,9 +214,12 @@ func hasStoppingEdit(change Change) bool {
 
 // AddsOnlyPlainPlugins reports whether a change only enables admission plugins that work without a configuration.
 func AddsOnlyPlainPlugins(change Change) bool {
+	if change.Setting != "--enable-admission-plugins" {
+		return false
+	}
 	edits := entryEdits(listEntries(change.From), listEntries(change.To))
 	isOther := func(e EntryEdit) bool { return e.From != "" || !slices.Contains(admissionPlugins, e.To) }
-	return change.Setting == "--enable-admission-plugins" && len(edits) > 0 && !slices.ContainsFunc(edits, isOther)
+	return len(edits) > 0 && !slices.ContainsFunc(edits, isOther)
 }
 
 // listEntries splits a flag's value at its commas, and a list of the kubelet's configuration, such as [a b], at its spaces.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -39,6 +40,8 @@ type Change struct {
 	// Beside has the present values of the other settings of its aspect, on the first of Nodes.
 	Beside setup.Values
 	Fit    Fit
+	// FollowsOtherEdit is set if its file seems to have been edited and loaded between the last healthy run and its last write.
+	FollowsOtherEdit bool
 	// List is set if only some entries of a list are to be taken back.
 	List setup.ListRepair
 }
@@ -104,6 +107,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit, Beside: i.values(d.Aspect)}
 		x.Fit = fitOf(d, ds, x.Beside)
+		x.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.TraceSince(d.Healthy) != nil })
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {

@@ -60,6 +60,8 @@ type Instance struct {
 	unit, fragment string
 	// backups are those of its manifest or configuration file, the newest first.
 	backups []backup
+	// versions describe its configuration files as a whole.
+	versions []host.Version
 }
 
 // A Fleet is every instance that any viewpoint knows.
@@ -180,6 +182,7 @@ func (i *Instance) addHost(facts program.Facts) {
 	role, n, named := host.Role(i.Program), facts.Node, facts.Files
 	own := facts.Program(role)
 	m, isPod := own.Manifest, own.Supervisor == host.AsStaticPod
+	i.versions = named.Versions
 	times := map[string]time.Time{}
 	for _, m := range n.Manifests {
 		times[m.Path] = m.Modified
