@@ -256,15 +256,15 @@ func TestADaemonSetThatRolledOutIsRolledBackOnlyForAnError(t *testing.T) {
 				"\nspec:\n  updateStrategy: {rollingUpdate: {maxUnavailable: "+tt.maxUnavailable+"}}",
 			"observedGeneration: 1,", "observedGeneration: 2, updatedNumberScheduled: "+tt.updated+",",
 		).Replace(own) + record
-		candidate := edit.RevertOf(firstRepair(t, checktest.Findings(t, broken, AddonDefaults), "daemonset/kube-proxy").Action).Candidate
+		findings := checktest.Findings(t, broken, AddonDefaults)
+		candidate := edit.RevertOf(firstRepair(t, findings, "daemonset/kube-proxy").Action).Candidate
 		if got := candidate != nil && !candidate.IsUnrivaled; got != tt.needsError {
 			t.Errorf("%s: needs an error: got %t, want %t", tt.name, got, tt.needsError)
 		}
-		if tt.needsError {
-			suspect := model.Suspect{Words: candidate.Words}
-			if suspect.MentionedIn("kubelet: unknown flag: --x") || !suspect.MentionedIn("DaemonSet kube-system/kube-proxy\nunknown flag: --x") {
-				t.Errorf("%s: got the words %q, want them to match only its own errors", tt.name, candidate.Words)
-			}
+		i := slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Target.Name == "daemonset/kube-proxy" })
+		suspect, _ := model.SuspectOf(findings[i])
+		if suspect.MentionedIn("kubelet: unknown flag: --x") || !suspect.MentionedIn("DaemonSet kube-system/kube-proxy\nunknown flag: --x") {
+			t.Errorf("%s: got the words %q, want them to match only its own errors", tt.name, suspect.Words)
 		}
 	}
 }
