@@ -4,6 +4,7 @@ package reason
 
 import (
 	"slices"
+	"strings"
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
@@ -106,7 +107,8 @@ func (r Reason) Explain(v *checks.Verdict) *checks.Verdict {
 func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
 	r.remedies = slices.DeleteFunc(slices.Clone(r.remedies), func(x interpret.Remedy) bool {
 		line, applies := command.Place{}.Render(x.Command)
-		return x.Effect != "" && x.Effect != effect.StartPods || x.When != "" || x.Risk != interpret.ReadOnly && (!applies || line.Specific || len(line.Calls) > 0)
+		searchesControlPlane := strings.Contains(x.Command, "{flag-files}")
+		return searchesControlPlane || x.Effect != "" && x.Effect != effect.StartPods || x.When != "" || x.Risk != interpret.ReadOnly && (!applies || line.Specific || len(line.Calls) > 0)
 	})
 	if r.says < condition.Suggests || r.Kind == condition.FatalError {
 		return r.Explain(v)

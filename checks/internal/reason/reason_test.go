@@ -32,3 +32,13 @@ func TestTheDiagnosisIsApartFromTheLine(t *testing.T) {
 		t.Errorf("got the quotations %+v", got.Quotes)
 	}
 }
+
+func TestAnAddOnsFlagIsNotSoughtInTheControlPlane(t *testing.T) {
+	why := Exit("agent", "1", []string{"Error: unknown flag: --wrong"})
+	if len(why.remedies) == 0 {
+		t.Fatal("the message has no step to leave out")
+	}
+	if got := why.ExplainAny(&checks.Verdict{}).Remedies; len(got) != 0 {
+		t.Errorf("got %+v, want no step", got)
+	}
+}
