@@ -38,7 +38,7 @@ func TestTheKeyPairReachesEveryOddServer(t *testing.T) {
 	steps := copyKeyPair([]serverKeys{server("cp-4"), server("cp-5")})
 	copies, restart := steps[0].Command, steps[1]
 	if !strings.Contains(copies, " cp-4:{etc pki}") || !strings.Contains(copies, " cp-5:{etc pki}") || !restart.Then || restart.On != "cp-4,cp-5" ||
-		restart.Command != "{restart kube-apiserver} && {restart kube-controller-manager}" {
+		restart.Command != "{restart kube-controller-manager} && {restart kube-apiserver}" {
 		t.Errorf("got %+v", steps)
 	}
 }

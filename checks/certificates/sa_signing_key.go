@@ -133,7 +133,7 @@ func copyKeyPair(odd []serverKeys) []checks.Remedy {
 		},
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
-			Command: "{restart kube-apiserver} && {restart kube-controller-manager}",
+			Command: "{restart kube-controller-manager} && {restart kube-apiserver}", // without the API server, it may exit first
 			Risk:    checks.Disruptive, Then: true, On: nodesOf(odd), Cost: effect.Cost{Undo: effect.Needless, Restarts: "kube-apiserver and kube-controller-manager", NamesRestart: true},
 		},
 	}

@@ -40,7 +40,7 @@ var SigningKeyChanged = &checks.Check{
 		{
 			Title:   "restart the API server and the controller manager, which read the key at startup",
 			Cost:    effect.Cost{Restarts: "kube-apiserver and kube-controller-manager", NamesRestart: true},
-			Command: `{restart kube-apiserver} && {restart kube-controller-manager}`,
+			Command: `{restart kube-controller-manager} && {restart kube-apiserver}`, // without the API server, it may exit first
 			Risk:    checks.Disruptive,
 			Then:    true,
 		},
