@@ -21,20 +21,16 @@ func remountData(m host.Manifest, dir string, isOnlyMember bool) []checks.Remedy
 			Risk: checks.Dangerous, Where: effect.Node, Effect: effect.EditManifest,
 		}}
 	}
-	use := func(data, change string, does effect.Kind) []checks.Remedy {
-		return []checks.Remedy{{
+	use := func(data, change string, does effect.Kind) checks.Remedy {
+		return checks.Remedy{
 			Title:  fmt.Sprintf("start etcd on the data in %s: %s", data, change),
 			If:     "this is the only control-plane node, and " + data + " has the data that the cluster is to use",
 			Action: &edit.File{Kind: edit.Manifest, Name: m.Pod, Changes: []edit.Change{{Op: edit.UseData, Name: data}}, SingleMember: true},
 			Risk:   checks.Dangerous, Where: effect.Node, Effect: does,
 			Cost: effect.Cost{GivesUp: "what was written to the empty database"},
-		}, {
-			Title:   "restart the programs that have cached the empty database",
-			Command: "{restart kube-apiserver}; {restart kube-controller-manager}; {restart kube-scheduler}", // one may have exited
-			Risk:    checks.Disruptive, Where: effect.Node, Then: true,
-		}}
+		}
 	}
-	remedies := use(volume.Host, "set --data-dir="+volume.Inside, effect.EditManifest)
+	remedies := []checks.Remedy{use(volume.Host, "set --data-dir="+volume.Inside, effect.EditManifest)}
 	switch {
 	case dir == volume.Host:
 	case staticetcd.IsTemporary(dir):
@@ -44,7 +40,7 @@ func remountData(m host.Manifest, dir string, isOnlyMember bool) []checks.Remedy
 			Risk:  checks.Dangerous, Where: effect.Node, Effect: effect.BootstrapEtcd,
 		})
 	default:
-		remedies = append(remedies, use(dir, "mount it, and set --data-dir="+volume.Inside, effect.BootstrapEtcd)...)
+		remedies = append(remedies, use(dir, "mount it, and set --data-dir="+volume.Inside, effect.BootstrapEtcd))
 	}
 	return remedies
 }

@@ -17,7 +17,7 @@ func unmountedManifest(dir, volume string) host.Manifest {
 
 func TestEachDataDirectoryHasACommand(t *testing.T) {
 	remedies := remountData(unmountedManifest("/restored", "/earlier"), "/restored", true)
-	for i, data := range map[int]string{0: "/earlier", 2: "/restored"} {
+	for i, data := range map[int]string{0: "/earlier", 1: "/restored"} {
 		want := "fix manifest etcd --use-data " + data + " --allow-single-member"
 		if got := strings.Join(remedies[i].Action.Args(), " "); got != want {
 			t.Errorf("got %q, want %q", got, want)

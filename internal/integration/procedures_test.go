@@ -44,8 +44,8 @@ func TestTheFirstRepairUndoesAProcedure(t *testing.T) {
 		} else if got := first.Chosen[i]; first.Status != want.status || !strings.Contains(got.Title, want.action) || !strings.Contains(got.Command, want.command) {
 			t.Errorf("%s: got %s, and %q with %q; want %+v", name, first.Status, got.Title, got.Command, want)
 		}
-		if name == "data-dir-not-mounted" && (len(first.Chosen) < 4 || first.Chosen[3].Command != first.Chosen[1].Command) {
-			t.Errorf("%s: the second choice does not end with the restart: %+v", name, first.Chosen)
+		if name == "data-dir-not-mounted" && (len(first.Chosen) < 2 || !strings.Contains(first.Chosen[1].Command, "--use-data")) {
+			t.Errorf("%s: the second directory has no command: %+v", name, first.Chosen)
 		}
 	}
 }

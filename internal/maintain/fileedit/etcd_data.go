@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -57,6 +58,7 @@ func (e *Edit) planUseData(ctx context.Context, f *edit.File) error {
 	}
 	e.Pod, e.Main, e.Running = f.Name, present.path, present.path
 	e.notes = append(n.describeAge(dir, volume.Host, setting(present.pod, "data-dir")),
+		"then restarts the API server, the controller manager and the scheduler, which have cached the empty database",
 		"WARNING: what etcd has written inside its container is deleted with that container")
 	return e.add(present.path, present.content, text)
 }
@@ -165,12 +167,52 @@ func (e *Edit) WhyFinal() string {
 	return ""
 }
 
-// verifyDataIsBack waits only for etcd. Its clients have cached the empty database, and their failures are no reason to return to that.
+// verifyDataIsBack fails only for etcd. Its clients have cached the empty database, so it then restarts them.
 func (e *Edit) verifyDataIsBack(ctx context.Context) error {
 	alone := *e
 	alone.excused = slices.DeleteFunc(e.before.names(), func(name string) bool { return name == e.Pod })
-	if _, _, err := alone.awaitHealthy(ctx, txn.Forward, errors.New("nothing could be observed")); err != nil {
+	v, _, err := alone.awaitHealthy(ctx, txn.Forward, errors.New("nothing could be observed"))
+	if err != nil {
 		return err
 	}
-	return notVerified("etcd is healthy; restart the API server, the controller manager and the scheduler, which have cached the empty database")
+	restarted, reasons := e.restartClients(ctx, v)
+	if reasons = append(reasons, e.awaitClients(ctx, restarted)...); len(reasons) > 0 {
+		return notVerified(reasons...)
+	}
+	return notVerified("etcd and its clients are healthy; check that the cluster has the objects that you expect")
+}
+
+// restartClients returns the processes that it has stopped by the names of their pods, and why it has left any other running.
+func (e *Edit) restartClients(ctx context.Context, v view) (stopped map[string]string, reasons []string) {
+	stopped = map[string]string{}
+	for _, role := range []host.Role{host.APIServer, host.Controllers, host.Scheduler} {
+		name := string(role)
+		if v[name].pod == nil {
+			continue
+		}
+		err := e.checkInputs(v[name].pod, txn.Forward)
+		if err == nil {
+			err = e.node.restart(ctx, name, v[name])
+		}
+		if err != nil {
+			reasons = append(reasons, fmt.Sprintf("%s has cached the empty database, and was not restarted: %v", name, err))
+			continue
+		}
+		stopped[name] = v[name].process
+	}
+	return stopped, reasons
+}
+
+// awaitClients waits until a healthy process has replaced each stopped one. It describes those that remain when the context ends.
+func (e *Edit) awaitClients(ctx context.Context, stopped map[string]string) (reasons []string) {
+	down := slices.Sorted(maps.Keys(stopped))
+	for ; len(down) > 0 && ctx.Err() == nil; sleep(ctx, e.node.poll) {
+		v := e.observe(ctx, txn.Forward)
+		down = slices.DeleteFunc(down, func(name string) bool { return v[name].ok() && v[name].process != stopped[name] })
+		e.startExited(ctx, v, down)
+	}
+	for _, name := range down {
+		reasons = append(reasons, "etcd is healthy, but "+name+" is not yet; run ktriage doctor")
+	}
+	return reasons
 }

@@ -38,10 +38,15 @@ func (r *rig) openDatabase(dir string, members ...string) *bolt.DB {
 func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
 	r := newUnmountedRig(t)
 	r.must(os.Chtimes(r.Root+"/restored/member/wal/0.wal", time.Time{}, time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)))
+	r.must(r.fix("manifest kube-apiserver --set-flag v=2")) // it starts the pods
+	server := r.Container("kube-apiserver")
 	r.must(r.fix(useData + "/restored"))
 	r.says("/restored was last written at 2020-01-02 03:04:05 UTC")
 	r.says("WARNING: /var/lib/etcd was written later")
-	r.says("restart the API server")
+	r.says("etcd and its clients are healthy")
+	if r.Container("kube-apiserver") == server {
+		t.Error("the API server was not restarted")
+	}
 	r.says("it cannot be undone")
 	for _, want := range []string{"--data-dir=/var/lib/etcd\n", "path: /restored", "type: Directory"} {
 		if got := r.text(etcdManifest); !strings.Contains(got, want) {
@@ -82,7 +87,7 @@ func TestEtcdKeepsItsDataIfAClientFails(t *testing.T) {
 	r.runner.Timeout = 3 * time.Second
 	r.at["verifying"] = func() error { return r.Write(manifests+"kube-scheduler.yaml", r.Manifest("kube-scheduler", "--crash")) }
 	r.must(r.fix(useData + "/restored"))
-	r.says("etcd is healthy")
+	r.says("etcd is healthy, but kube-scheduler is not yet")
 }
 
 func TestEtcdNeverReturnsToTheEmptyDatabase(t *testing.T) {

@@ -31,11 +31,10 @@ func TestUseData(t *testing.T) {
 		}
 		steps := repairs(report.Problems[0])
 		i := slices.IndexFunc(steps, func(r matrix.Remedy) bool { return strings.Contains(r.Command, "--use-data "+dir+" ") })
-		if i < 0 || i+1 == len(steps) {
+		if i < 0 {
 			t.Fatalf("doctor prints no repair for %s:\n%s", dir, report)
 		}
 		paste(t, m, steps[i])
-		paste(t, m, steps[i+1]) // the restart of etcd's clients
 		wantHealthy(t, lab, kubeadm.Fault{})
 		wantSame()
 		wantFinished(t, m)
