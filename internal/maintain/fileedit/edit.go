@@ -78,6 +78,8 @@ type record struct {
 	Unit    string   `json:"unit,omitempty"`    // the edited systemd service
 	Configs []string `json:"configs,omitempty"` // those of the files that are the runtime's TOML configuration
 	Network string   `json:"network,omitempty"` // the one that is the CNI configuration
+	// UsesData is set if the edit moves etcd from a directory in its container to one of the node.
+	UsesData bool `json:"usesData,omitempty"`
 
 	// Of an edit of credentials:
 	Restarts    []string `json:"restarts,omitempty"`    // the parts that restart, in order

@@ -8,12 +8,13 @@ import (
 	"os"
 	"path"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
+	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -57,7 +58,8 @@ func (e *Edit) planUseData(ctx context.Context, f *edit.File) error {
 		return fmt.Errorf("%s must not start on %s: %s", f.Name, dir, difference)
 	}
 	e.Pod, e.Main, e.Running = f.Name, present.path, present.path
-	e.notes = append(n.describeAge(dir, volume.Host, setting(present.pod, "data-dir")),
+	e.UsesData = true
+	e.notes = append(n.compareData(ctx, dir, volume.Host, setting(present.pod, "data-dir")),
 		"then restarts the API server, the controller manager and the scheduler, which have cached the empty database",
 		"WARNING: what etcd has written inside its container is deleted with that container")
 	return e.add(present.path, present.content, text)
@@ -83,42 +85,46 @@ func (n *Node) checkDataDirectory(dir, own string) error {
 	if staticetcd.IsTemporary(dir) {
 		return usererr.Hint(fmt.Errorf("%s is a temporary directory, which a reboot may empty", dir), "move it first, for example to /var/lib/etcd-restored")
 	}
-	// The running etcd has founded a new cluster, so only the stored lists show the members of the real one.
-	for _, data := range []string{dir, own} {
-		members, err := boltfile.CountMembers(n.resolve(databaseIn(data))) // etcd reports a damaged database itself
-		if errors.Is(err, boltfile.ErrLocked) {
-			return fmt.Errorf("another etcd is running on %s", data)
-		}
-		if members > 1 && dir != own {
-			return usererr.Hint(fmt.Errorf("the data in %s is of a cluster with %d members, which must not have different data", data, members),
-				"to restore a snapshot, use ktriage etcd restore-runbook")
-		}
+	members, err := boltfile.CountMembers(n.resolve(databaseIn(dir))) // etcd reports a damaged database itself
+	if errors.Is(err, boltfile.ErrLocked) {
+		return fmt.Errorf("another etcd is running on %s", dir)
+	}
+	if dir == own {
+		return nil
+	}
+	// The running etcd has founded a new cluster, and a restore rewrites the list of members. Only the member's own data has the real one.
+	earlier, err := boltfile.CountMembers(n.resolve(databaseIn(own)))
+	const hint = "to restore a snapshot, use ktriage etcd restore-runbook"
+	switch members = max(members, earlier); {
+	case members > 1:
+		return usererr.Hint(fmt.Errorf("the data is of a cluster with %d members, which must not have different data", members), hint)
+	case err != nil && !n.isOwnEndpoint():
+		return usererr.Hint(fmt.Errorf("etcd may have other members: %s has no readable database, and admin.conf names another address than this node's", own), hint)
 	}
 	return nil
 }
 
-// describeAge says when a data directory was last written, and warns of each other one that was written later.
-func (n *Node) describeAge(dir string, others ...string) []string {
-	written := n.lastWALWrite(dir)
-	notes := []string{fmt.Sprintf("the data in %s was last written at %s UTC", dir, written.Format(time.DateTime))}
-	for _, other := range slices.Compact(others) {
-		if later := n.lastWALWrite(other); later.After(written) {
-			notes = append(notes, fmt.Sprintf("WARNING: %s was written later, at %s UTC; the kubelets delete the pods that %s lacks",
-				other, later.Format(time.DateTime), dir))
-		}
-	}
-	return notes
+func (n *Node) isOwnEndpoint() bool {
+	admin, err := n.identity(exercise.Admin)
+	return err == nil && staticetcd.IsOwnEndpoint(n.found, host.Files{Endpoint: strings.TrimPrefix(admin.Host, "https://")})
 }
 
-// lastWALWrite is zero for a data directory without a WAL.
-func (n *Node) lastWALWrite(dir string) (last time.Time) {
-	files, _ := os.ReadDir(n.resolve(path.Join(dir, "member/wal"))) // without it, there is no WAL
-	for _, f := range files {
-		if info, err := f.Info(); err == nil && isWAL(f) && info.ModTime().After(last) {
-			last = info.ModTime().UTC()
+// compareData warns of each other data directory that has later writes. File times cannot tell, because a restore sets them.
+func (n *Node) compareData(ctx context.Context, dir string, others ...string) (warnings []string) {
+	lastWrite := func(dir string) int64 {
+		db, _ := boltfile.Identify(ctx, n.resolve(databaseIn(dir))) // it is 0 if that cannot be read
+		return db.LastWrite()
+	}
+	for _, other := range slices.Compact(others) {
+		if path.Clean(other) == dir || !n.holdsMember(other) {
+			continue
+		}
+		if own, theirs := lastWrite(dir), lastWrite(other); theirs > own {
+			warnings = append(warnings, fmt.Sprintf("WARNING: %s ends at revision %d, and %s at %d; the kubelets delete the pods that %s lacks",
+				dir, own, other, theirs, dir))
 		}
 	}
-	return last
+	return warnings
 }
 
 func databaseIn(dir string) string { return path.Join(dir, "member/snap/db") }
@@ -146,7 +152,8 @@ func (n *Node) checkLacksData(ctx context.Context, m manifest) (host.Mount, erro
 // holdsMember reports whether a directory has a database and a WAL.
 func (n *Node) holdsMember(dir string) bool {
 	database, err := os.Stat(n.resolve(databaseIn(dir)))
-	return err == nil && database.Size() > 0 && !n.lastWALWrite(dir).IsZero()
+	files, _ := os.ReadDir(n.resolve(path.Join(dir, "member/wal"))) // without it, there is no WAL
+	return err == nil && database.Size() > 0 && slices.ContainsFunc(files, isWAL)
 }
 
 // keepsDataInContainer reports whether a pod is an etcd whose data ends with it. pod may be nil.
@@ -154,14 +161,9 @@ func keepsDataInContainer(pod *content.Pod) bool {
 	return pod != nil && pod.Role() == host.Etcd && setting(pod, "config-file") == "" && pod.OnNode(setting(pod, "data-dir")) == ""
 }
 
-// bringsDataBack reports whether the edit moves etcd from a directory in its container to one of the node.
-func (e *Edit) bringsDataBack() bool {
-	return e.Kind == edit.Manifest && keepsDataInContainer(e.pod(txn.Back)) && e.pod(txn.Forward) != nil && !keepsDataInContainer(e.pod(txn.Forward))
-}
-
 // WhyFinal implements [txn.Finalizer].
 func (e *Edit) WhyFinal() string {
-	if e.bringsDataBack() {
+	if e.UsesData {
 		return "the previous manifest would start etcd with an empty database, and the kubelets would delete their pods"
 	}
 	return ""
@@ -173,7 +175,7 @@ func (e *Edit) verifyDataIsBack(ctx context.Context) error {
 	alone.excused = slices.DeleteFunc(e.before.names(), func(name string) bool { return name == e.Pod })
 	v, _, err := alone.awaitHealthy(ctx, txn.Forward, errors.New("nothing could be observed"))
 	if err != nil {
-		return err
+		return fmt.Errorf("%w\nonce etcd is healthy, restart the API server, the controller manager and the scheduler, which have cached the empty database", err)
 	}
 	restarted, reasons := e.restartClients(ctx, v)
 	if reasons = append(reasons, e.awaitClients(ctx, restarted)...); len(reasons) > 0 {

@@ -1,48 +1,61 @@
 package fileedit
 
 import (
+	"encoding/binary"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/protobuf/proto"
 )
 
 const etcdManifest, useData = manifests + "etcd.yaml", "manifest etcd --use-data "
 
 // newUnmountedRig returns a node whose etcd has its --data-dir on no volume. That directory has data on the node.
 func newUnmountedRig(t *testing.T, flags ...string) *serviceRig {
-	r := newServiceRig(t, "/restored/member/snap/db", "data", "/restored/member/wal/0.wal", "")
+	r := newServiceRig(t, "/restored/member/wal/0.wal", "")
+	r.must(r.openDatabase("/var/lib/etcd", 90, "a").Close())
+	r.must(r.openDatabase("/restored", 70, "a").Close())
 	r.allowSmall = true
 	text := r.Manifest("etcd", append(flags, "--cert-file=/etc/kubernetes/scheduler.conf")...)
 	r.must(r.Write(etcdManifest, strings.Replace(text, "--data-dir=/var/lib/etcd", "--data-dir=/restored", 1)))
 	return r
 }
 
-// openDatabase creates the database of a data directory, with some members. It is locked until it is closed.
-func (r *rig) openDatabase(dir string, members ...string) *bolt.DB {
+// openDatabase creates the database of a data directory, with one write and some members. It is locked until it is closed.
+func (r *rig) openDatabase(dir string, revision int64, members ...string) *bolt.DB {
 	r.must(r.Write(databaseIn(dir), ""))
 	db, err := bolt.Open(r.Root+databaseIn(dir), 0o600, nil)
 	r.must(err)
+	write, err := proto.Marshal(&mvccpb.KeyValue{Key: []byte("/a"), ModRevision: revision})
+	r.must(err)
+	key := append(binary.BigEndian.AppendUint64(nil, uint64(revision)), "_\x00\x00\x00\x00\x00\x00\x00\x00"...)
+	buckets := map[string]map[string][]byte{"meta": nil, "key": {string(key): write}, "members": {}}
+	for _, id := range members {
+		buckets["members"][id] = []byte("{}")
+	}
 	r.must(db.Update(func(tx *bolt.Tx) error {
-		bucket, err := tx.CreateBucket([]byte("members"))
-		for _, id := range members {
-			r.must(bucket.Put([]byte(id), []byte("{}")))
+		for name, entries := range buckets {
+			bucket, err := tx.CreateBucket([]byte(name))
+			r.must(err)
+			for key, value := range entries {
+				r.must(bucket.Put([]byte(key), value))
+			}
 		}
-		return err
+		return nil
 	}))
 	return db
 }
 
 func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
 	r := newUnmountedRig(t)
-	r.must(os.Chtimes(r.Root+"/restored/member/wal/0.wal", time.Time{}, time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)))
 	r.must(r.fix("manifest kube-apiserver --set-flag v=2")) // it starts the pods
 	server := r.Container("kube-apiserver")
 	r.must(r.fix(useData + "/restored"))
-	r.says("/restored was last written at 2020-01-02 03:04:05 UTC")
-	r.says("WARNING: /var/lib/etcd was written later")
+	r.says("WARNING: /restored ends at revision 70, and /var/lib/etcd at 90")
 	r.says("etcd and its clients are healthy")
 	if r.Container("kube-apiserver") == server {
 		t.Error("the API server was not restarted")
@@ -59,18 +72,20 @@ func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
 func TestUnsuitableDataIsRefused(t *testing.T) {
 	r := newUnmountedRig(t)
 	before := r.text(etcdManifest)
-	r.fails(r.fix(useData+"/var/lib/etcd"), "is not the data directory") // it has no database
+	r.must(os.Remove(r.Root + databaseIn("/var/lib/etcd")))
+	r.fails(r.fix(useData+"/var/lib/etcd"), "is not the data directory")
+	r.fails(r.fix(useData+"/restored"), "may have other members")
 	r.fails(r.fix("manifest etcd --set-flag data-dir=/var/lib/etcd"), "other data")
 
 	r.must(r.Write("/tmp/restored/member/wal/0.wal", ""))
-	r.must(r.openDatabase("/tmp/restored", "a").Close())
+	r.must(r.openDatabase("/tmp/restored", 70, "a").Close())
 	r.fails(r.fix(useData+"/tmp/restored"), "temporary directory")
 
-	inUse := r.openDatabase("/restored", "a")
+	inUse := r.openDatabase("/restored", 70, "a")
 	r.fails(r.fix(useData+"/restored"), "another etcd is running")
 	r.must(inUse.Close())
 
-	r.must(r.openDatabase("/var/lib/etcd", "a", "b", "c").Close())
+	r.must(r.openDatabase("/var/lib/etcd", 90, "a", "b", "c").Close())
 	r.fails(r.fix(useData+"/restored"), "a cluster with 3 members")
 	r.holds(etcdManifest, before)
 	r.must(r.fix(useData + "/var/lib/etcd")) // the member's own data
@@ -93,7 +108,9 @@ func TestEtcdKeepsItsDataIfAClientFails(t *testing.T) {
 func TestEtcdNeverReturnsToTheEmptyDatabase(t *testing.T) {
 	r := newUnmountedRig(t, "--unready")
 	r.runner.Timeout = time.Second
-	r.fails(r.fix(useData+"/restored"), "NOT restored: the previous manifest would start etcd with an empty database")
+	err := r.fix(useData + "/restored")
+	r.fails(err, "NOT restored: the previous manifest would start etcd with an empty database")
+	r.fails(err, "restart the API server")
 	r.fails(r.undo(), "empty database")
 	if got := r.text(etcdManifest); !strings.Contains(got, "path: /restored") {
 		t.Errorf("the manifest was restored:\n%s", got)

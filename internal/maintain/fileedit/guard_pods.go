@@ -77,7 +77,7 @@ func (e *Edit) checkLocalData(ctx context.Context) error {
 	running := e.before[e.Pod]
 	switch pod := running.pod; pod.Role() {
 	case host.Etcd:
-		if keepsDataInContainer(pod) && !e.bringsDataBack() {
+		if keepsDataInContainer(pod) && !e.UsesData {
 			return usererr.Hint(fmt.Errorf("the data directory of %s is not on a hostPath volume, so a new pod would start without it", e.Pod), hint)
 		}
 	case "":

@@ -34,7 +34,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	if down := e.cannotStartPods(); e.Copy != "" && down != "" {
 		return notVerified("static pods cannot start or stop yet: " + down)
 	}
-	if d == txn.Forward && e.bringsDataBack() {
+	if d == txn.Forward && e.UsesData {
 		return e.verifyDataIsBack(ctx)
 	}
 	if d == txn.Forward && (e.restartsKubelet() || e.restartsRuntime()) && e.before[kubelet].ok() {

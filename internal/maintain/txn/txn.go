@@ -70,6 +70,13 @@ type Finalizer interface {
 	WhyFinal() string
 }
 
+func whyFinal(t Target) string {
+	if final, ok := t.(Finalizer); ok {
+		return final.WhyFinal()
+	}
+	return ""
+}
+
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
 type Exerciser interface {
 	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
@@ -176,7 +183,11 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if err != nil {
 		cause := fmt.Errorf("the edit of %s failed: %w", e.Target, err)
 		if why := hold(ctx, t, Back); why != nil {
-			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w%s", cause, why, losses(ctx, t)), r.endHint(e))}
+			hint := r.endHint(e)
+			if whyFinal(t) != "" {
+				hint = "end it with " + r.undoCommand(e) + " --keep"
+			}
+			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w%s", cause, why, losses(ctx, t)), hint)}
 		}
 		return r.revert(ctx, e, t, Back, journal.Restored, cause)
 	}
@@ -191,8 +202,8 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 
 // printUndo prints the undo command, after what it cannot do.
 func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
-	if final, ok := t.(Finalizer); ok && final.WhyFinal() != "" {
-		fmt.Fprintf(r.Console.Stdout, "it cannot be undone: %s\n", clean(final.WhyFinal()))
+	if why := whyFinal(t); why != "" {
+		fmt.Fprintf(r.Console.Stdout, "it cannot be undone: %s\n", clean(why))
 		return
 	}
 	lead := "to undo it"
