@@ -198,8 +198,8 @@ func (s traceSearch) loggedStarts(r host.Role) (starts []time.Time) {
 	return starts
 }
 
-// newPods returns a trace for each time that a component's pod has got another UID. The first start that the journal has
-// counts too, unless the node was booting.
+// newPods returns a trace for each time that a component's pod has got another UID. The first start in the journal is
+// none, because it follows every manifest that was never changed.
 func (s traceSearch) newPods(r host.Role) (traces host.Traces) {
 	upgrades := s.upgrades(kubeadmManifests + "*/" + string(r) + ".yaml")
 	var previous string
@@ -208,11 +208,8 @@ func (s traceSearch) newPods(r host.Role) (traces host.Traces) {
 		if m == nil || !strings.EqualFold(m[1], string(r)+"-"+s.found.Name) {
 			continue
 		}
-		if m[2] != previous {
+		if previous != "" && m[2] != previous {
 			t := host.Trace{Kind: host.NewPodTrace, At: e.At.UTC()}
-			if previous == "" {
-				t = s.restarts([]time.Time{e.At}, time.Time{})[0]
-			}
 			isCause := func(upgrade time.Time) bool { return t.At.After(upgrade) && t.At.Sub(upgrade) < upgradeTime }
 			if i := slices.IndexFunc(upgrades, isCause); i >= 0 {
 				t.Kind = host.UpgradeTrace

@@ -79,16 +79,8 @@ func TestOnlyAnotherUIDIsATraceOfAManifest(t *testing.T) {
 		search.entries[runtimeLog] = []journal.Entry{
 			started(50, "etcd-cp-1", first), started(40, "etcd-events-cp-1", second), started(30, "etcd-cp-1", first), edited, started(10, "etcd-cp-1", second),
 		}
-		got := search.newPods(host.Etcd)
-		if len(got) != 2 || !got[1].At.Equal(edited.At) || got[1].Kind != host.NewPodTrace {
-			t.Errorf("%s: got %v, want the first start and the one at %s", format, got, edited.At)
-		}
-		search.entries[runtimeLog] = []journal.Entry{edited}
-		for minutesUp, want := range map[float64]bool{21: false, 5000: true} {
-			search.found.Uptime = minutesUp * 60
-			if got := search.newPods(host.Etcd).Since(minutesAgo(60)); (got != nil) != want {
-				t.Errorf("the only start in the journal, %v minutes after a boot: got the trace %v", minutesUp, got)
-			}
+		if got := search.newPods(host.Etcd); len(got) != 1 || !got[0].At.Equal(edited.At) || got[0].Kind != host.NewPodTrace {
+			t.Errorf("%s: got %v, want only the start at %s", format, got, edited.At)
 		}
 	}
 }
