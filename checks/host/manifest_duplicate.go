@@ -89,7 +89,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 		switch {
 		case running.Role == host.Etcd && slices.ContainsFunc(changes, isOfData):
 			remedies = []checks.Remedy{keep} // ktriage fix does not move a running etcd to other data
-		case hasWhatMustStay(running, original), running.Modified.After(original.Modified):
+		case hasWhatMustStay(running, original), running.Modified.After(original.Modified) && !hasWhatMustStay(original, running):
 			remedies = []checks.Remedy{keep, discard}
 		default: // the copy is usually a backup, which hides the edits and upgrades of the original
 			remedies = []checks.Remedy{discard, keep}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/rollout"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -63,7 +64,10 @@ func (a *addon) goodMemoryLimit(w graph.Workload, container string) (limit *reso
 	i := slices.IndexFunc(a.history.Changes, func(c healthy.Change) bool {
 		return c.Kind == w.Ref.Kind && c.Name == recordedName(w.Ref) && c.Setting == setting
 	})
-	isKubeadms := a.kubeadm && w.Ref == defaults.InSystem(a.kind, a.name) && container == a.name
+	isRecorded := a.history.Record != nil && a.history.Record.Setup.Find(w.Ref.Kind, recordedName(w.Ref), "") != nil
+	// Another limit than kubeadm's may be the operator's own. A stalled edit has a better source in the previous revision.
+	hasNoOtherSign := !isRecorded && !w.Serving && !rollout.IsEditStalled(a.have.Get(w.Ref))
+	isKubeadms := hasNoOtherSign && a.kubeadm && w.Ref == defaults.InSystem(a.kind, a.name) && container == a.name
 	switch {
 	case i >= 0 && a.history.Changes[i].Old == "":
 		return nil, healthy.Source

@@ -32,6 +32,7 @@ func TestOnlyALoweredLimitThatIsReachedIsRaised(t *testing.T) {
 	for name, script := range map[string]string{
 		"another exit":              dnsWithLimit(t, "40Mi", "40Mi", "Error"),
 		"a pod of another revision": dnsWithLimit(t, "100Mi", "4Mi", "OOMKilled"),
+		"another pod serves":        strings.Replace(dnsWithLimit(t, "100Mi", "100Mi", "OOMKilled"), "generation: 2}\n", "generation: 2}\nstatus: {readyReplicas: 1}\n", 1),
 		"above the default":         dnsWithLimit(t, "500Mi", "500Mi", "OOMKilled"),
 	} {
 		if slices.ContainsFunc(checktest.Findings(t, script, AddonDefaults), func(f checks.Finding) bool { return f.Target.Name == target }) {
