@@ -145,36 +145,44 @@ func (v *Verdict) SampledLatency(ls ...LatencyVerdict) *Verdict {
 // the check leaves without one.
 func Each[T any](p *Pass, f *collectors.Fact[T]) iter.Seq2[collectors.Target, T] {
 	p.use(f)
-	answers, gap := f.Answers(p.snap)
-	return each(p, answers, gap)
-}
-
-func each[T any](p *Pass, answers []collectors.Answer[T], gap *collectors.Gap) iter.Seq2[collectors.Target, T] {
 	return func(yield func(collectors.Target, T) bool) {
-		if gap != nil {
-			p.Unknown(collectors.Target{Component: p.check.Component}, gap)
-			return
-		}
-		for _, a := range answers {
-			if a.Gap != nil {
-				p.Unknown(a.Target, a.Gap)
-			} else {
-				p.owed = append(p.owed, a.Target)
-			}
-		}
-		for _, a := range answers {
-			if a.Gap == nil && !yield(a.Target, a.Value) {
+		answers := p.answered(f)
+		for i := range answers {
+			value, _ := answers[i].Value.(T) // it is nil if T is an interface
+			if !yield(answers[i].Target, value) {
 				return
 			}
 		}
 	}
 }
 
+// answered returns the answers that have a value, whose targets are then owed a verdict. It reports the others as Unknown.
+func (p *Pass) answered(f collectors.Any) (withValue []collectors.Answer[any]) {
+	answers, gap := f.Values(p.snap)
+	if gap != nil {
+		p.Unknown(collectors.Target{Component: p.check.Component}, gap)
+	}
+	for _, a := range answers {
+		if a.Gap != nil {
+			p.Unknown(a.Target, a.Gap)
+			continue
+		}
+		p.owed = append(p.owed, a.Target)
+		withValue = append(withValue, a)
+	}
+	return withValue
+}
+
 // EachOf is Each for who knows the fact's type only while it runs.
 func EachOf(p *Pass, f collectors.Any) iter.Seq2[collectors.Target, any] {
 	p.use(f)
-	answers, gap := f.Values(p.snap)
-	return each(p, answers, gap)
+	return func(yield func(collectors.Target, any) bool) {
+		for _, a := range p.answered(f) {
+			if !yield(a.Target, a.Value) {
+				return
+			}
+		}
+	}
 }
 
 // All returns every answer to f, gaps included, for a check that judges the

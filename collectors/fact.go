@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -81,8 +80,11 @@ type Any interface {
 	Asks() bool
 	Type() reflect.Type
 	Values(*Snapshot) ([]Answer[any], *Gap)
-	prepare(*Snapshot) job
+	prepare(*Snapshot) *job
 }
+
+// The methods of Fact are compiled for each of several hundred types, and again in most packages that use them.
+// So they only convert values, and leave the work to code without type parameters.
 
 // Name returns the fact's ID.
 func (f *Fact[T]) Name() string { return f.ID }
@@ -98,256 +100,47 @@ func (f *Fact[T]) Requires() []Any { return f.Needs }
 
 // Requests returns what f asks, by what the snapshot says of the facts that it
 // needs. It is empty for a fact that is derived.
-func (f *Fact[T]) Requests(s *Snapshot) []Request { return requestsOf(f.prepare(s)) }
-
-func requestsOf(j job) []Request {
-	var out []Request
-	for _, t := range j.tasks() {
-		out = append(out, t.requests...)
-	}
-	return out
-}
+func (f *Fact[T]) Requests(s *Snapshot) []Request { return requestsOf(s, f) }
 
 // Type returns the type of the fact's values.
 func (f *Fact[T]) Type() reflect.Type { return reflect.TypeFor[T]() }
 
 // Values is Answers for who knows the fact's type only while it runs.
-func (f *Fact[T]) Values(s *Snapshot) ([]Answer[any], *Gap) {
-	as, ok := s.answers[f.ID].([]Answer[T])
-	if !ok {
-		return nil, s.gapOf(f.ID)
-	}
-	return untyped(as), nil
-}
-
-// untyped converts an []Answer[T]. With reflection, the binary has one copy of it for all facts.
-func untyped(answers any) (out []Answer[any]) {
-	from := reflect.ValueOf(answers)
-	for i := range from.Len() {
-		out = append(out, Answer[any]{})
-		to := reflect.ValueOf(&out[i]).Elem()
-		for n := range to.NumField() {
-			to.Field(n).Set(from.Index(i).Field(n))
-		}
-	}
-	return out
-}
+func (f *Fact[T]) Values(s *Snapshot) ([]Answer[any], *Gap) { return s.copyOfAnswers(f) }
 
 // Answers returns what each target said, in target order, or a gap if it is
 // not even known whom to ask.
 func (f *Fact[T]) Answers(s *Snapshot) ([]Answer[T], *Gap) {
-	if as, ok := s.answers[f.ID].([]Answer[T]); ok {
-		return slices.Clone(as), nil
+	stored, gap := s.answersTo(f)
+	if gap != nil {
+		return nil, gap
 	}
-	return nil, s.gapOf(f.ID)
-}
-
-// gapOf says why a fact has no answers.
-func (s *Snapshot) gapOf(id string) *Gap {
-	if gap, ok := s.answers[id].(*Gap); ok {
-		return gap
+	answers := make([]Answer[T], len(stored))
+	for i := range stored {
+		from, to := &stored[i], &answers[i]
+		to.Target = from.Target
+		to.Value, _ = from.Value.(T) // it is nil if T is an interface
+		to.Gap = from.Gap
+		to.FailedSample = from.FailedSample
 	}
-	if s.partial {
-		return Gapf(Bug, "%s is read by a fact that does not need it", id)
-	}
-	return Gapf(NotAsked, "%s was not collected", id)
+	return answers, nil
 }
 
 // Of returns what one target said.
 func (f *Fact[T]) Of(s *Snapshot, t Target) (T, *Gap) {
-	var none T
-	as, gap := f.Answers(s)
-	if gap != nil {
-		return none, gap
-	}
-	for _, a := range as {
-		if a.Target.Is(t) {
-			return a.Value, a.Gap
-		}
-	}
-	return none, Gapf(NotAsked, "%s was not requested from %s", f.ID, t)
+	stored, gap := s.answerOf(f, &t)
+	value, _ := stored.(T) // it is nil without an answer
+	return value, gap
 }
 
 // One returns the answer of a fact that has a single target.
 func (f *Fact[T]) One(s *Snapshot) (T, *Gap) {
-	var none T
-	as, gap := f.Answers(s)
-	switch {
-	case gap != nil:
-		return none, gap
-	case len(as) != 1:
-		return none, Gapf(NotAsked, "%s has %d targets, not one", f.ID, len(as))
-	}
-	return as[0].Value, as[0].Gap
+	stored, gap := s.onlyAnswer(f)
+	value, _ := stored.(T) // it is nil without an answer
+	return value, gap
 }
 
-// A job is one fact being collected: its targets, their requests and, once
-// they are answered, its answers.
-type job interface {
-	tasks() []*task
-	finish(*Snapshot) any // []Answer[T] or *Gap
-}
-
-// A task is the part of a job that concerns one target.
-type task struct {
-	target   Target
-	requests []Request
-	answers  []Answered
-	add      func(i int, o objects.Object) // nil without a fold
-	shares   []share                       // by request; nil without a fold
-}
-
-// A factJob is compiled once for each type of fact, so all that does not depend on the type is in anyJob.
-type factJob[T any] struct {
-	anyJob
-	fact *Fact[T]
-	done []func([]Answered) (T, error) // by target; nil without a fold
-}
-
-type anyJob struct {
-	id      string
-	partial bool
-	gap     *Gap
-	parts   []*task
-}
-
-// notYet is the answer to a request before it is made. The first of two looks is
-// never, where one tells.
-var notYet = Gapf(NotAsked, "only one sample was taken")
-
-func (f *Fact[T]) prepare(s *Snapshot) job {
-	j := &factJob[T]{anyJob: anyJob{id: f.ID, partial: f.Partial}, fact: f}
-	var fold func(Target) func(int, objects.Object)
-	if f.Fold != nil {
-		fold = func(t Target) func(int, objects.Object) {
-			folder := f.Fold(s, t)
-			j.done = append(j.done, folder.Done)
-			return folder.Add
-		}
-	}
-	j.plan(s, f.Targets, f.Ask, f.Abridged, fold)
-	return j
-}
-
-func (j *anyJob) plan(s *Snapshot, whom func(*Snapshot) ([]Target, error), ask func(*Snapshot, Target) []Request,
-	abridged func(objects.Object) bool, fold func(Target) func(int, objects.Object)) {
-	defer func() {
-		if r := recover(); r != nil {
-			j.gap, j.parts = Gapf(Bug, "fact %s: %v", j.id, r), nil
-		}
-	}()
-	targets, err := whom(s)
-	if err != nil {
-		j.gap = AsGap(err, Bug)
-		return
-	}
-	slices.SortFunc(targets, CompareTargets)
-	for _, t := range slices.CompactFunc(targets, Target.Is) {
-		p := &task{target: t}
-		if ask != nil {
-			p.requests = ask(s, t)
-		}
-		p.answers = make([]Answered, len(p.requests))
-		for i := range p.answers {
-			p.answers[i].Gap = notYet
-		}
-		if fold != nil {
-			var mu sync.Mutex // the lists of one target are read side by side
-			add := fold(t)
-			p.shares = make([]share, len(p.requests))
-			p.add = func(n int, o objects.Object) {
-				mu.Lock()
-				defer mu.Unlock()
-				if !reads(abridged, o) {
-					p.shares[n].withheld = true
-					return
-				}
-				p.shares[n].given = true
-				add(n, o)
-			}
-		}
-		j.parts = append(j.parts, p)
-	}
-}
-
-func (j *anyJob) tasks() []*task { return j.parts }
-
-func (j *factJob[T]) finish(s *Snapshot) any {
-	if j.gap != nil {
-		return j.gap
-	}
-	out := make([]Answer[T], len(j.parts))
-	for i, p := range j.parts {
-		a := &out[i]
-		gap, void := j.read(p, j.fact.Derive != nil, j.done != nil, func(answers []Answered) (err error) {
-			switch f := j.fact; {
-			case f.Derive != nil:
-				a.Value, err = f.Derive(s, p.target)
-			case f.Fold != nil:
-				a.Value, err = j.done[i](answers)
-			default:
-				a.Value, err = f.Read(answers)
-			}
-			return err
-		})
-		if void {
-			*a = Answer[T]{}
-		}
-		a.Target, a.Gap, a.FailedSample = p.target, gap, p.failedSample()
-	}
-	return out
-}
-
-// read has value make the value of a task. Void says that the value must be discarded.
-func (j *anyJob) read(p *task, derived, folded bool, value func([]Answered) error) (gap *Gap, void bool) {
-	defer func() {
-		if r := recover(); r != nil {
-			gap, void = Gapf(Bug, "fact %s, %s: %v", j.id, p.target, r), true
-		}
-	}()
-	if derived {
-		return AsGap(value(nil), Malformed), false
-	}
-	p.withhold()
-	if !j.partial {
-		for _, a := range p.answers {
-			if a.Gap != nil {
-				return a.Gap, true
-			}
-		}
-	}
-	if folded {
-		return AsGap(value(p.answers), Malformed), false
-	}
-	answers, dropped := watchDropped(p.answers)
-	gap = AsGap(value(answers), Malformed)
-	if g := dropped(); g != nil {
-		return g, true
-	}
-	if gap != nil && (gap.Reason == Absent || gap.Reason == OutOfScope) {
-		if lost := p.unheld(); lost != nil {
-			return Gapf(NotAsked, "the capture does not contain %s", strings.Join(lost, " or ")).
-				Of(NotCaptured).With("run ktriage against the live cluster instead"), false
-		}
-	}
-	return gap, false
-}
-
-// unheld lists the families that the task wants and a recording was cut of.
-func (p *task) unheld() []string {
-	var out []string
-	for i, a := range p.answers {
-		if a.Families == nil {
-			continue
-		}
-		for _, w := range p.requests[i].Want {
-			if !slices.Contains(a.Families, w.Name) && !slices.Contains(out, w.Name) {
-				out = append(out, w.Name)
-			}
-		}
-	}
-	return out
-}
+func (f *Fact[T]) prepare(s *Snapshot) *job { return newJob(s, f) }
 
 // Single is the Targets of a fact about the cluster as a whole, or about one
 // component as a whole.
@@ -373,16 +166,6 @@ const (
 
 // FailedLook returns g.Cause.
 func (g *Gap) FailedLook() *Gap { return g.Cause }
-
-// failedSample returns the gap of a sample that was requested and failed.
-func (p *task) failedSample() *Gap {
-	for i, a := range p.answers {
-		if p.requests[i].Sample != Once && a.Gap != nil && a.Gap.Reason != NotAsked {
-			return a.Gap
-		}
-	}
-	return nil
-}
 
 // ReadWindow makes the Window of the replies to Scrapes, in a fact that is
 // Partial. One look of the two is enough for a Window without comparison.

@@ -12,7 +12,7 @@ type pending struct {
 	waiting []*pending // those that need this one themselves
 	late    bool       // it is derived from what is known only after the window
 
-	job   job  // of a fact whose needs are known
+	job   *job // of a fact whose needs are known
 	open  int  // requests that are not answered yet
 	again bool // its last look is being taken
 }

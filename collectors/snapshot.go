@@ -9,7 +9,7 @@ import (
 type Snapshot struct {
 	At        time.Time      // when collection began
 	Window    time.Duration  // what the run meant its window to be
-	answers   map[string]any // fact ID → []Answer[T] or *Gap
+	answers   map[string]any // fact ID → collected or *Gap
 	partial   bool           // it holds only what one fact needs
 	timings   []Timing
 	samplings []Sampling
