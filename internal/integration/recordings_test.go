@@ -15,6 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/cli"
 	"github.com/ktriage/ktriage/internal/dev/tier"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
 )
 
@@ -129,6 +130,8 @@ func judgeRecording(t *testing.T, file string, into any) {
 type replay struct {
 	report []byte // JSON
 	exit   int
+	// decoded returns the report, which all tests share and none may change.
+	decoded func() (report.Report, error)
 }
 
 // replays holds one replay per file, which all tests share.
@@ -146,6 +149,10 @@ var reportSchema = sync.OnceValues(func() (reporttest.Schema, error) {
 func judged(file string, into any) error {
 	r, err := replayed(file)
 	if err != nil {
+		return err
+	}
+	if whole, isReport := into.(*report.Report); isReport {
+		*whole, err = r.decoded()
 		return err
 	}
 	return json.Unmarshal(r.report, into)
@@ -171,7 +178,11 @@ func replayed(file string) (replay, error) {
 		if err := schema.Validate(out.Bytes()); err != nil {
 			return replay{}, fmt.Errorf("%s: the report is not as its schema says: %w", file, err)
 		}
-		return replay{out.Bytes(), exit}, nil
+		decoded := sync.OnceValues(func() (r report.Report, err error) {
+			err = json.Unmarshal(out.Bytes(), &r)
+			return r, err
+		})
+		return replay{out.Bytes(), exit, decoded}, nil
 	}))
 	return once.(func() (replay, error))()
 }
