@@ -6,28 +6,47 @@ BIN        := bin/ktriage
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
+# Every target compiles with the settings of a release, so that they share the compiled packages.
+# Without grpc's tracing pages the program is a sixth smaller. make lint and make check run go vet.
+export CGO_ENABLED := 0
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -vet=off
+
 .PHONY: help build size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
 
 ## Build bin/ktriage as releases are built.
-# Without grpc's tracing pages the program is a sixth smaller.
 build:
-	CGO_ENABLED=0 $(GO) build -tags grpcnotrace -trimpath -ldflags '-s -w' -o $(BIN) ./cmd/ktriage
+	$(GO) build -ldflags '-s -w' -o $(BIN) ./cmd/ktriage
 
 ## Fail if the gzipped binary is larger than MAXSIZE bytes. --ssh copies it to nodes that lack it.
 MAXSIZE := 30000000
 size: build
 	@size=$$(gzip -c $(BIN) | wc -c); echo "$(BIN): $$size gzipped bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
-# The tag noetcd leaves out the test files that import etcd's server. A -tags flag replaces the tags
-# of GOFLAGS, so they are repeated: without them, other targets could not share the compiled packages.
-NOETCD = -tags=noetcd,$(patsubst -tags=%,%,$(lastword $(filter -tags=%,$(shell $(GO) env GOFLAGS))))
+# These tags leave out the test files whose imports are slow to compile. A -tags flag replaces the tags of GOFLAGS.
+LIGHT := -tags=grpcnotrace,noetcd,nobrowser,nooracle
+
+## Vet and test the packages that were edited since the commit SINCE, and replay the golden reports.
+SINCE ?= HEAD
+.PHONY: check
+check:
+	@edited=$$(.ci/edited '$(SINCE)') || exit; \
+	own=$$(grep -v '^\./lab/' <<<"$$edited"); lab=$$(sed -n 's|^\./lab/|./|p' <<<"$$edited" | grep -vE '^\./(pending|cmd/onebinary)(/|$$)'); \
+	unformatted=$$(gofmt -l $$edited </dev/null); test -z "$$unformatted" || { echo "gofmt: $$unformatted"; exit 1; }; \
+	set -e; \
+	if [[ -n $$own ]]; then (set -x; $(GO) vet $(LIGHT) $$own); fi; \
+	if [[ -n $$lab ]]; then (set -x; cd lab; $(GO) vet -tags=grpcnotrace,kubeadm $$lab); fi; \
+	lab=$$(grep -vE '$(LAB_CLUSTER_TESTS)' <<<"$$lab" || true); \
+	if [[ -n $$own ]]; then (set -x; $(GO) test $(TESTFLAGS) -short $(LIGHT) $$own); fi; \
+	if [[ -n $$lab ]]; then (set -x; cd lab; $(GO) test $(TESTFLAGS) -short $$lab); fi
+	$(GO) test $(TESTFLAGS) -short $(LIGHT) ./internal/integration -run TestGolden
 
 ## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
 ## TESTFLAGS is passed to go test, here and in the other test targets.
+# The longest package starts first. With all tiers it mostly waits for etcd, so a third one runs beside it.
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
-	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m,-short $(NOETCD)) ./...
+	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m -p 3,-short $(LIGHT)) ./internal/integration ./...
 
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
@@ -41,14 +60,14 @@ test-properties:
 	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
 ## Run one tier of tests (see internal/dev/tier).
-.PHONY: test-replay test-etcd test-large test-browser test-ssh test-upstream test-corpus test-integration test-race test-race-long compat
+.PHONY: test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long compat
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
-test-replay test-etcd test-large test-browser test-ssh test-upstream test-corpus: test-%:
+test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
 
-## Run the six tiers that make test leaves out.
+## Run the seven tiers that make test leaves out.
 test-integration:
-	KTRIAGE_TEST_TIER=etcd,large,browser,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|ssh|upstream|corpus)
+	KTRIAGE_TEST_TIER=etcd,large,browser,oracle,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|oracle|ssh|upstream|corpus)
 
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
@@ -66,9 +85,10 @@ compat-all:
 	.ci/apidiff all
 
 ## Test the labs' own code, and their grades of the recordings, without a cluster.
+LAB_CLUSTER_TESTS := /(e2e|chaos|recovery)$$
 .PHONY: test-lab
 test-lab:
-	cd lab && $(GO) test $(TESTFLAGS) -short $$($(GO) list ./... | grep -vE '/(e2e|chaos|recovery)$$')
+	cd lab && $(GO) test $(TESTFLAGS) -short $$($(GO) list ./... | grep -vE '$(LAB_CLUSTER_TESTS)')
 
 ## Build a release as a fork would, without publishing. Run the demo from a clone, the archive, the deb and krew.
 .PHONY: test-install
@@ -213,13 +233,14 @@ FUZZTIME ?= 10m
 fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
 
-## Run gofmt, go vet and staticcheck, and check that make test does not compile etcd's server.
+## Run gofmt, go vet and staticcheck, and check that make test compiles none of the costly imports.
+lint: COSTLY := go.etcd.io/etcd/server/|github.com/chromedp/|k8s.io/client-go/kubernetes$$|k8s.io/dynamic-resource-allocation/|sigs.k8s.io/kustomize/
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
-	$(GO) vet $(NOETCD) $(call using,etcd)
-	@deps=$$($(GO) list $(NOETCD) -deps -test ./...) && ! grep -q '^go.etcd.io/etcd/server/' <<<"$$deps" || \
-		{ echo "a test file that imports etcd's server needs //go:build !noetcd"; exit 1; }
+	$(GO) vet $(LIGHT) $(call using,etcd|browser|oracle)
+	@deps=$$($(GO) list $(LIGHT) -deps -test ./...) && ! grep -m1 -E '^($(COSTLY))' <<<"$$deps" || \
+		{ echo "a test file that imports this needs //go:build !noetcd, !nobrowser or !nooracle"; exit 1; }
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	$(GO) run $(STATICCHECK) ./...
 	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./reports ./generate ./postmortem ./slow ./faults ./cmd/lab ./e2e ./chaos ./recovery
@@ -246,19 +267,19 @@ docs:
 	$(GO) test ./collectors/logs -run TestSignaturesAreUpToDate -update
 	$(GO) run ./cmd/ktriage docs docs
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
-	$(GO) test $(NOETCD) ./internal/integration -run 'TestReadmeShows|TestPagesShow|TestPictures' -update
+	$(GO) test -tags=grpcnotrace,noetcd ./internal/integration -run 'TestReadmeShows|TestPagesShow|TestPictures' -update
 
 ## Regenerate the golden files of the recordings.
 .PHONY: golden
 golden:
-	$(GO) test $(NOETCD) ./internal/integration -run TestGolden -update
+	$(GO) test $(LIGHT) ./internal/integration -run TestGolden -update
 
 ## Regenerate the pages and figures in lab/results and docs/accuracy.md that come from replays. The golden files must be current.
 ## Without KTRIAGE_TEST_DATA, the figures that include public cases are left as they are.
 .PHONY: scores
 scores: REPLAY = KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -from ../internal/integration/testdata/recordings
 scores: build
-	$(GO) test $(NOETCD) ./internal/integration -run 'TestGolden|TestRecordings' -publish
+	$(GO) test $(LIGHT) ./internal/integration -run 'TestGolden|TestRecordings' -publish
 	cd lab && $(GO) test ./matrix -v -run 'TestGradesOfRecordings|TestConfirmedCausesAreRight' -publish
 	cd lab && $(REPLAY) -o results/fault-matrix.md
 	cd lab && $(REPLAY) -node -o results/fault-matrix.md
@@ -282,6 +303,10 @@ demo: build
 	cd lab && ../bin/lab up -kubernetes 1.34 && trap '../bin/lab down' EXIT && \
 		KTRIAGE_BIN=$(CURDIR)/$(BIN) ../bin/lab demo ../internal/run/demo.tar.gz
 	$(MAKE) docs
+
+.PHONY: bin/testlog
+bin/testlog:
+	$(GO) build -o $@ ./internal/dev/testlog
 
 ## Remove bin and dist.
 clean:

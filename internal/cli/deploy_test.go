@@ -1,3 +1,5 @@
+//go:build !nooracle
+
 package cli
 
 import (
@@ -16,6 +18,8 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 // A variant is what kustomize makes of one of deploy's folders.
@@ -86,6 +90,7 @@ func built(t *testing.T, name string) variant {
 
 // TestWhatIsDeployed holds what each variant may do.
 func TestWhatIsDeployed(t *testing.T) {
+	tier.Need(t, tier.Oracle)
 	for _, tc := range []struct {
 		name, level string
 		jobs        int
@@ -135,6 +140,7 @@ func TestWhatIsDeployed(t *testing.T) {
 // and update the one ConfigMap that it names. Arguments must work with older images and in
 // any namespace, so base and serve name theirs in the environment.
 func TestEveryVariantKeepsState(t *testing.T) {
+	tier.Need(t, tier.Oracle)
 	for name, configMap := range map[string]string{"base": "ktriage-state", "serve": "ktriage-state", "report": "report", "etcd": "report"} {
 		v := built(t, name)
 		var c corev1.Container

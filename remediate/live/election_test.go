@@ -1,3 +1,5 @@
+//go:build !nooracle
+
 package live
 
 import (
@@ -17,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -88,6 +91,7 @@ func over(c chan struct{}) bool {
 // client-go's own election: from one that renews, it goes to the other and only
 // when the first has given up; from one that is frozen, at once.
 func TestLeadershipGoesToWhoStandsBy(t *testing.T) {
+	tier.Need(t, tier.Oracle)
 	for _, frozen := range []bool{false, true} {
 		a, k := newAPI(t)
 		host := k.base.String()

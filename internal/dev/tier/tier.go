@@ -19,6 +19,7 @@ const (
 	Etcd     Tier = "etcd"     // starts real etcd members
 	Large    Tier = "large"    // streams gigabytes
 	Browser  Tier = "browser"  // reads reports with Chromium or xmllint
+	Oracle   Tier = "oracle"   // compares with upstream libraries that are slow to compile
 	SSH      Tier = "ssh"      // starts OpenSSH servers
 	Upstream Tier = "upstream" // downloads the source of Kubernetes and etcd
 	corpus   Tier = "corpus"   // reads public evidence; see Corpus
