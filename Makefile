@@ -136,7 +136,7 @@ matrix: build
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o results/fault-matrix.md) $(if $(RECORD),-record $(abspath $(RECORD)))
 
 ## Run the repairs that doctor prints for the faults of both labs, and judge the cluster without ktriage.
-## Writes lab/results/repairs.md. lab/repairs.json keeps the results, so a stopped run of the same binary continues.
+## Writes lab/results/repairs.md. lab/results/trials keeps the results, so a stopped run of the same binary continues.
 ##   RUN=REGEXP    only these, such as ^kubeadm/ or process/webhook
 ##   DURING=8m     start no fault after that long
 ##   REPAIRFLAGS=  more options of lab repairs, such as -again or -slow

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 const (
@@ -39,7 +41,7 @@ func (b *Bench) apply(ctx context.Context, c Change) error {
 		}
 	}
 	if len(c.Objects) > 0 {
-		if err := sleep(ctx, objectDelay); err != nil {
+		if err := trial.Sleep(ctx, objectDelay); err != nil {
 			return err
 		}
 	}
@@ -196,7 +198,7 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 		return nil
 	}
 	if len(c.Objects) > 0 {
-		if err := errors.Join(repeat(ctx, healthLimit, restore), sleep(ctx, objectDelay)); err != nil {
+		if err := errors.Join(repeat(ctx, healthLimit, restore), trial.Sleep(ctx, objectDelay)); err != nil {
 			return err
 		}
 	}
@@ -218,7 +220,7 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 		}
 	}
 	// What a restart leaves broken must not be blamed on the next edit through ktriage fix.
-	probeAll := troubled || b.Run.ThroughFix
+	probeAll := troubled || b.Plan.ThroughFix
 	if len(nodes) == 0 && len(c.Recreate) == 0 && !probeAll { // every probe has just passed, with the change
 		return repeat(ctx, healthLimit, func() error { return b.prober.sweep(ctx) })
 	}
@@ -240,7 +242,7 @@ func (b *Bench) settle(ctx context.Context, since time.Time, limit time.Duration
 				return found
 			}
 		}
-		_ = sleep(ctx, time.Second) // the next turn is then the last
+		_ = trial.Sleep(ctx, time.Second) // the next turn is then the last
 	}
 }
 

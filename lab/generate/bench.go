@@ -2,21 +2,18 @@ package generate
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
-// A Bench is the [Cluster] of a kubeadm lab.
+// A Bench is the [Grader] of a kubeadm lab.
 type Bench struct {
-	Run *Run
-	// Dir is the lab's directory.
-	Dir string
+	Plan *Plan
+	*trial.Site
 	// Idle is the least time from a change to the idle run.
 	Idle time.Duration
 	// Quick keeps only the plain and the remote run, and so shows ktriage no harmless change.
@@ -25,13 +22,11 @@ type Bench struct {
 	DoctorFlags []string
 	// Record is a directory for recordings of the last build's plain runs. It is optional.
 	Record string
-	// Keep leaves a healthy lab running, for the next run to use.
-	Keep bool
+	// KeepLab leaves a healthy lab running, for the next run to use.
+	KeepLab bool
 	// Wait is how long a cluster has to heal after a repair.
 	Wait time.Duration
-	Log  io.Writer
 
-	lock      *os.File
 	lab       *kubeadm.Lab
 	inventory Inventory
 	prober    *prober
@@ -45,10 +40,16 @@ type Bench struct {
 	original map[string]map[string]NodeFile
 }
 
-// ownerFile marks a lab as the generator's. It holds the series' directory while the lab is idle and fit for that series.
-const ownerFile = "generator"
+// Faults implements [trial.Grader].
+func (b *Bench) Faults(ctx context.Context) ([]Label, error) {
+	if !b.Plan.isDerived() {
+		return b.Plan.order(nil), nil
+	}
+	changes, err := b.Ready(ctx)
+	return b.Plan.order(changes), err
+}
 
-// Ready implements [Cluster].
+// Ready makes the cluster healthy, if need be by replacing it, and returns its changes.
 func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	if b.healthy {
 		return b.changes, nil
@@ -58,7 +59,7 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	}
 	b.inventory = Inventory{}
 	for _, m := range b.lab.Nodes {
-		n, err := readNode(ctx, m, b.Run.Layout)
+		n, err := readNode(ctx, m, b.Plan.Layout)
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +72,7 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	if err := b.inventory.readObjects(ctx, b.prober.root); err != nil {
 		return nil, err
 	}
-	if b.Run.Chronic {
+	if b.Plan.Chronic {
 		if err := b.lab.AddChronicTrouble(ctx); err != nil {
 			return nil, fmt.Errorf("add chronic trouble: %w", err)
 		}
@@ -82,20 +83,20 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 	if err := b.installBuilds(ctx); err != nil {
 		return nil, err
 	}
-	if b.Run.ThroughFix {
+	if b.Plan.ThroughFix {
 		return b.prepareEdits(ctx)
 	}
-	if b.Run.Repairs {
+	if b.Plan.Repairs {
 		if err := b.saveConfiguration(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if b.Run.Scripted != "" {
-		b.changes, b.healthy = b.Run.scriptedChanges(), true
+	if b.Plan.Scripted != "" {
+		b.changes, b.healthy = b.Plan.scriptedChanges(), true
 		return b.changes, nil
 	}
-	b.changes, b.healthy = Derive(b.inventory, b.Run.Seed), true
-	fmt.Fprintf(b.Log, "the cluster is healthy, and has %d changes of these kinds\n", len(b.Run.Seed.Order(b.changes, b.Run.Kinds)))
+	b.changes, b.healthy = Derive(b.inventory, b.Plan.Seed), true
+	fmt.Fprintf(b.Log, "the cluster is healthy, and has %d changes of these kinds\n", len(b.Plan.Seed.Order(b.changes, b.Plan.Kinds)))
 	return b.changes, nil
 }
 
@@ -103,53 +104,25 @@ func (b *Bench) prepareEdits(ctx context.Context) (changes []Change, err error) 
 	if err := runScript(ctx, b.lab.Nodes[0], "FILES="+editFilesDir+"\n"+editFilesScript); err != nil {
 		return nil, err
 	}
-	b.changes, err = b.inventory.editChanges(b.Run.Sample())
+	b.changes, err = b.inventory.editChanges(b.Plan.Sample())
 	b.healthy = err == nil
 	return b.changes, err
 }
 
-// up takes over a lab that an earlier run has kept, or replaces one that it has left. It touches no other.
-func (b *Bench) up(ctx context.Context) error {
-	if b.lock == nil {
-		lock, err := kubeadm.Lock(b.Dir)
-		if err != nil {
-			return err
-		}
-		b.lock = lock
+// up takes over a lab that an earlier run has kept, or creates one.
+func (b *Bench) up(ctx context.Context) (err error) {
+	if b.lab, err = b.TakeOver(ctx, b.Plan.name()); err != nil || b.lab != nil {
+		return err
 	}
-	owner := filepath.Join(b.Dir, ownerFile)
-	kept, err := os.ReadFile(owner)
-	if err == nil && string(kept) == b.Run.dir("") {
-		if lab, err := kubeadm.Open(b.Dir); err == nil && lab.Nodes[0].Run(ctx, "true") == nil {
-			b.lab = lab
-			return os.WriteFile(owner, nil, 0o644)
-		}
-	}
-	if err == nil {
-		if err := kubeadm.Down(ctx, b.Dir); err != nil {
-			return err
-		}
-	}
-	_, absent := os.Lstat(b.Dir)
-	if b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: b.Run.Nodes, Layout: b.Run.Layout, Kubernetes: b.kubernetes}, b.Log); err == nil {
-		return os.WriteFile(owner, nil, 0o644)
-	}
-	if absent != nil {
-		err = errors.Join(err, kubeadm.Down(context.WithoutCancel(ctx), b.Dir))
-	}
+	b.lab, err = b.Up(ctx, kubeadm.Options{Nodes: b.Plan.Nodes, Layout: b.Plan.Layout, Kubernetes: b.kubernetes})
 	return err
 }
 
 // Close removes or keeps the lab.
 func (b *Bench) Close(ctx context.Context) error {
-	if b.lock != nil {
-		defer b.lock.Close()
+	isUnchanged := b.healthy || b.changes == nil
+	if b.KeepLab && b.lab != nil && isUnchanged {
+		return b.Keep(b.Plan.name())
 	}
-	switch {
-	case b.lab == nil:
-		return nil
-	case b.Keep && (b.healthy || b.changes == nil):
-		return os.WriteFile(filepath.Join(b.Dir, ownerFile), []byte(b.Run.dir("")), 0o644)
-	}
-	return kubeadm.Down(context.WithoutCancel(ctx), b.Dir)
+	return b.Site.Close(ctx)
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A Kind is the sort of thing that a change alters.
@@ -80,6 +82,9 @@ type Label struct {
 	// External is set for a scripted fault that cannot be repaired from inside the cluster.
 	External bool `json:"external,omitempty"`
 }
+
+// Identity implements [trial.Fault].
+func (l Label) Identity() trial.Identity { return trial.Identity{ID: l.ID, Digest: l.Digest} }
 
 // A Change is one mistake, with what is needed to undo it.
 type Change struct {

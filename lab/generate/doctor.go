@@ -1,12 +1,8 @@
 package generate
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,14 +12,13 @@ import (
 	"github.com/ktriage/ktriage/lab/faults"
 	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/matrix"
-)
 
-// doctorLimit is far above what a run may take.
-const doctorLimit = 3 * time.Minute
+	"github.com/ktriage/ktriage/lab/trial"
+)
 
 // A subject is a build on a lab.
 type subject struct {
-	Build
+	trial.Build
 	// probes is set if it has doctor --probe, and recalls if it has --last-healthy.
 	probes, recalls bool
 	// usual has the problems of the healthy cluster, and recent those of the last trial.
@@ -40,12 +35,12 @@ var probeFlag = regexp.MustCompile(`(?m)^\s+--probe\s`)
 // installBuilds copies the builds to the lab, and notes what they say of the healthy cluster.
 func (b *Bench) installBuilds(ctx context.Context) error {
 	b.subjects = nil
-	for _, build := range b.Run.Builds {
+	for _, build := range b.Plan.Builds {
 		s := &subject{Build: build, usual: map[string]bool{}}
-		if err := errors.Join(os.MkdirAll(b.lab.Shared(s.ID), 0o755), os.WriteFile(b.lab.Shared(s.ID+"/ktriage"), s.binary, 0o755)); err != nil {
+		if err := trial.WriteFile(b.lab.Shared(s.ID+"/ktriage"), s.Binary, 0o755); err != nil {
 			return err
 		}
-		if b.Run.ThroughFix || b.Run.Repairs {
+		if b.Plan.ThroughFix || b.Plan.Repairs {
 			b.subjects = append(b.subjects, s)
 			continue
 		}
@@ -79,35 +74,32 @@ func (b *Bench) doctor(ctx context.Context, s *subject, c Change, mode Mode, cha
 	if mode == Remote {
 		node = b.lab.Workstation
 	}
-	capture := s.ID + "/new-" + string(mode) + ".tar.gz"
-	args := []string{"timeout", "--kill-after=10", fmt.Sprint(doctorLimit.Seconds()), s.program(), "doctor", "-o", "json", "--record", "/shared/" + capture}
 	kept := func(m Mode) string { return s.ID + "/" + string(m) + ".tar.gz" }
+	var flags []string
 	switch mode {
 	case Probing:
-		args = append(args, "--probe")
+		flags = []string{"--probe"}
 	case Recalling:
-		args = append(args, "--from", "/shared/"+kept(Plain), "--baseline", "/shared/"+kept(healthyRun))
+		flags = []string{"--from", "/shared/" + kept(Plain), "--baseline", "/shared/" + kept(healthyRun)}
 	}
-	var stdout, stderr bytes.Buffer
-	cmd := node.Command(ctx, append(args, b.DoctorFlags...)...)
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	after := time.Since(changed)
-	if err := cmd.Run(); cmd.ProcessState == nil {
-		return Answer{}, fmt.Errorf("run %s on %s: %w", s.Name, node.Name, err)
+	after := trial.SecondsSince(changed)
+	saved := b.savedAs(c, s, mode)
+	d, err := trial.SavedDoctor(ctx, b.lab, node.Command, s.program(), saved, append(flags, b.DoctorFlags...)...)
+	if err != nil {
+		return Answer{}, err
 	}
-	a := ParseAnswer(stdout.Bytes(), cmd.ProcessState.ExitCode())
+	a := ParseAnswer(d.Stdout, d.Exit)
 	if a.Error != "" {
-		a.Error += ": " + stderr.String()
+		a.Error += ": " + d.Stderr
 	}
-	a.After, a.Saved = int(after.Seconds()), filepath.Join(b.Run.dir(b.Run.Dir), fileName(c.ID), s.ID+"-"+string(mode))
-	if err := errors.Join(os.MkdirAll(filepath.Dir(a.Saved), 0o755), os.WriteFile(a.Saved+".json", stdout.Bytes(), 0o644)); err != nil {
-		return a, err
-	}
-	err = copyFile(b.lab.Shared(capture), a.Saved+".tar.gz")
-	if errors.Is(err, fs.ErrNotExist) { // a run that gives up records nothing
-		return a, os.RemoveAll(b.lab.Shared(kept(mode)))
-	}
-	return a, errors.Join(err, os.Rename(b.lab.Shared(capture), b.lab.Shared(kept(mode))))
+	a.After = after
+	a.Saved = saved
+	return a, trial.CopyCapture(saved+".tar.gz", b.lab.Shared(kept(mode)))
+}
+
+// savedAs is the path of a run's report and capture, without their extensions.
+func (b *Bench) savedAs(c Change, s *subject, mode Mode) string {
+	return filepath.Join(b.Plan.store.Captures(c.ID), s.ID+"-"+string(mode))
 }
 
 // markNew marks the problems that the cluster did not have before the trial, and remembers the trial's for the next.
@@ -132,22 +124,10 @@ func (a Answer) Headline() string {
 	return a.Problems[0].Target + ": " + a.Problems[0].Summary
 }
 
-var notInFileName = regexp.MustCompile(`[^\w.-]+`)
-
-func fileName(id string) string { return notInFileName.ReplaceAllString(id, "_") }
-
-func copyFile(from, to string) error {
-	data, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(to, data, 0o644)
-}
-
 // record saves the capture of the plain run for the golden files. If its first problem names the change, it also saves
 // the expectation that this stays so.
 func (t Trial) record(dir string, s Series) error {
-	name, a := fileName(t.ID), t.Answers[Plain]
+	name, a := trial.FileName(t.ID), t.Answers[Plain]
 	if s.Layout != kubeadm.Stacked {
 		name = s.Layout.String() + "-" + name
 	}
@@ -155,7 +135,7 @@ func (t Trial) record(dir string, s Series) error {
 		name = "chronic-and-" + name
 	}
 	name = filepath.Join(dir, name)
-	if err := errors.Join(os.MkdirAll(dir, 0o755), copyFile(a.Saved+".tar.gz", name+".tar.gz")); err != nil {
+	if err := trial.CopyFile(a.Saved+".tar.gz", name+".tar.gz", 0o644); err != nil {
 		return err
 	}
 	if !t.Grade(a).First {

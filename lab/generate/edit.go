@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // An Outcome is how ktriage fix ended.
@@ -41,21 +42,22 @@ const (
 )
 
 // tryEdit makes a change with ktriage fix, probes the cluster, and undoes the change if ktriage has kept it.
-func (b *Bench) tryEdit(ctx context.Context, c Change) ([]Trial, error) {
-	start, trial := time.Now(), Trial{Label: c.Label}
+func (b *Bench) tryEdit(ctx context.Context, c Change, j job) error {
+	start := time.Now()
+	result := Trial{Label: c.Label}
 	b.healthy = false
 	err := b.prober.ensureBarePod(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("start the bare pod: %w", err)
+		return fmt.Errorf("start the bare pod: %w", err)
 	}
-	if trial.Edit, err = b.runFix(ctx, c); err != nil {
-		return nil, err
+	if result.Edit, err = b.runFix(ctx, c); err != nil {
+		return err
 	}
-	fixTook, outcome := time.Since(start), trial.Edit.Outcome
+	fixTook, outcome := time.Since(start), result.Edit.Outcome
 	checkBarePod := func(when string) {
 		losses, unseen := b.prober.barePodLosses(ctx)
 		if err = errors.Join(err, unseen); len(losses) > 0 {
-			trial.Edit.Lost = when + ": " + strings.Join(losses, ", ")
+			result.Edit.Lost = when + ": " + strings.Join(losses, ", ")
 		}
 	}
 	checkBarePod("while ktriage ran")
@@ -64,21 +66,24 @@ func (b *Bench) tryEdit(ctx context.Context, c Change) ([]Trial, error) {
 	if kept {
 		err = errors.Join(err, b.recreate(ctx, c.Recreate))
 	}
-	trial.Verdict, trial.Transient = b.probeAfterEdit(ctx, outcome)
+	result.Verdict, result.Transient = b.probeAfterEdit(ctx, outcome)
 	checkBarePod("during the probes")
 
 	if kept {
-		failure := b.undo(ctx, c, trial)
+		failure := b.undo(ctx, c, result)
 		if b.healthy = failure == nil; !b.healthy {
 			fmt.Fprintf(b.Log, "  the cluster has not recovered: %v\n", failure)
 		}
 		checkBarePod("while the lab undid the edit")
 	} else {
-		b.healthy = outcome != Unfinished && !trial.Breaking() // an unfinished edit would block the next
+		b.healthy = outcome != Unfinished && !result.Breaking() // an unfinished edit would block the next
 	}
-	trial.Seconds = int(time.Since(start).Seconds())
-	fmt.Fprintf(b.Log, "  %s: %s after %.0f s; %s; done in %d s\n", c.ID, outcome, fixTook.Seconds(), trial.effect(), trial.Seconds)
-	return []Trial{trial}, errors.Join(err, ctx.Err())
+	result.Seconds = int(time.Since(start).Seconds())
+	fmt.Fprintf(b.Log, "  %s: %s after %.0f s; %s; done in %d s\n", c.ID, outcome, fixTook.Seconds(), result.effect(), result.Seconds)
+	if err != nil {
+		return err
+	}
+	return j.Save(j.Builds[0], result)
 }
 
 // probeAfterEdit also reports whether a probe failed only at first.
@@ -105,9 +110,9 @@ func (b *Bench) runFix(ctx context.Context, c Change) (*EditResult, error) {
 	if cmd.ProcessState == nil {
 		return nil, fmt.Errorf("run %s: %w", build.Name, err)
 	}
-	dir := filepath.Join(b.Run.dir(b.Run.Dir), fileName(c.ID))
+	saved := filepath.Join(b.Plan.store.Captures(c.ID), build.ID+".txt")
 	transcript := fmt.Appendf(nil, "%q\n%s%s\n", args, output, cmd.ProcessState)
-	if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, build.ID+".txt"), transcript, 0o644)); err != nil {
+	if err := trial.WriteFile(saved, transcript, 0o644); err != nil {
 		return nil, err
 	}
 	outcome, err := outcomeOf(cmd.ProcessState.ExitCode(), string(output))

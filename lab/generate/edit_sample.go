@@ -86,10 +86,10 @@ func (s Seed) edits() []Edit {
 }
 
 // Sample lists the edits of a run through ktriage fix, in their order. It needs no cluster.
-func (r *Run) Sample() []Edit {
-	edits := slices.DeleteFunc(r.Seed.edits(), func(e Edit) bool { return r.Match != nil && !r.Match.MatchString(e.ID()) })
-	if r.Edits > 0 && r.Edits < len(edits) {
-		return edits[:r.Edits]
+func (p *Plan) Sample() []Edit {
+	edits := slices.DeleteFunc(p.Seed.edits(), func(e Edit) bool { return !p.Selects(e.ID()) })
+	if p.Edits > 0 && p.Edits < len(edits) {
+		return edits[:p.Edits]
 	}
 	return edits
 }

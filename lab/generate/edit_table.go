@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 //go:embed edit_method.md
@@ -42,13 +44,13 @@ func (r *Results) EditTable() string {
 		if t.Edit.Lost != "" {
 			lost[t.Edit.Outcome]++
 		}
-		rows = append(rows, row("`"+t.ID+"`", "`"+t.Doc+"`", string(t.Edit.Outcome), t.effect()))
+		rows = append(rows, trial.Row("`"+t.ID+"`", "`"+t.Doc+"`", string(t.Edit.Outcome), t.effect()))
 	}
 	for _, o := range []Outcome{Refused, RolledBack, Unfinished, NotVerified, Verified} {
-		totals = append(totals, row(string(o), fmt.Sprint(edits[o]), fmt.Sprint(broken[o]), fmt.Sprint(lost[o])))
+		totals = append(totals, trial.Row(string(o), fmt.Sprint(edits[o]), fmt.Sprint(broken[o]), fmt.Sprint(lost[o])))
 	}
-	writeTable(&page, "", totals, "outcome", "edits", "left the cluster broken", "lost the pod or its file")
-	writeTable(&page, "## Edits", rows, "setting", "value", "outcome", "the cluster afterwards")
+	trial.WriteTable(&page, "", totals, "outcome", "edits", "left the cluster broken", "lost the pod or its file")
+	trial.WriteTable(&page, "## Edits", rows, "setting", "value", "outcome", "the cluster afterwards")
 	return page.String() + "\n" + editMethod
 }
 

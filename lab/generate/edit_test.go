@@ -49,7 +49,7 @@ func TestWhichEditsFailTheRun(t *testing.T) {
 }
 
 func TestSampleTakesTheGroupsInTurn(t *testing.T) {
-	run := Run{Edits: 30}
+	run := Plan{Edits: 30}
 	sample := run.Sample()
 	if len(sample) != 30 {
 		t.Fatalf("got %d edits, want 30", len(sample))

@@ -3,25 +3,14 @@ package generate
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
-// Names says what a text must contain to name a change: one word of each list.
-type Names [][]string
-
-// In reports whether the text names the change. Case is ignored, and a part of a longer name does not count.
-func (n Names) In(text string) bool {
-	for _, words := range n {
-		if !slices.ContainsFunc(words, func(word string) bool {
-			return regexp.MustCompile(`(?i)(^|[^\w-])` + regexp.QuoteMeta(word) + `($|[^\w-])`).MatchString(text)
-		}) {
-			return false
-		}
-	}
-	return len(n) > 0
-}
+// Names says what a text must contain to name a change.
+type Names = trial.Names
 
 // A Mode is one way to run ktriage in a trial.
 type Mode string

@@ -144,12 +144,6 @@ func TestMarkdown(t *testing.T) {
 			t.Errorf("no %q in:\n%s", want, got)
 		}
 	}
-	if got := cell(strings.Repeat("scheduler ", 30)); !strings.HasSuffix(got, " scheduler …") {
-		t.Errorf("got %q, want it to end after a whole word", got)
-	}
-	if got, want := (share{38, 40}).String(), "38 of 40 (83–99%)"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
 }
 
 func TestRecord(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/lab/repair"
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // The modes of a series of repairs.
@@ -29,8 +29,8 @@ type Repair struct {
 	// Saved is the path of the report and the capture, without .json and .tar.gz.
 	Saved string `json:"saved"`
 	// ClusterWide lists the functions that failed in the whole cluster when doctor ran.
-	ClusterWide []Function      `json:"clusterWide,omitempty"`
-	Pasted      []repair.Pasted `json:"pasted,omitempty"`
+	ClusterWide []Function     `json:"clusterWide,omitempty"`
+	Pasted      []trial.Pasted `json:"pasted,omitempty"`
 	// Shared is set if the commands were pasted for another mode or build, which printed the same.
 	Shared bool   `json:"shared,omitempty"`
 	Effect Effect `json:"effect"`
@@ -48,7 +48,7 @@ type attempt struct {
 	build int
 	mode  Mode
 	// lines are from its latest report. It has none if there is nothing to paste.
-	lines []repair.Line
+	lines []trial.Line
 	// result has an Effect once the attempt is over.
 	result Repair
 }
@@ -59,19 +59,17 @@ func (a *attempt) over() bool { return a.result.Effect != "" }
 // ktriage fix revert depends on the record, and every command of ktriage on the build.
 func (a *attempt) countsFor(other *attempt) bool {
 	has := func(text string) bool {
-		return slices.ContainsFunc(a.lines, func(l repair.Line) bool { return strings.Contains(l.Command, text) })
+		return slices.ContainsFunc(a.lines, func(l trial.Line) bool { return strings.Contains(l.Command, text) })
 	}
 	return slices.Equal(a.lines, other.lines) && !has("fix revert") && (a.build == other.build || !has("ktriage"))
 }
 
 // tryRepairs makes a change as often as the builds and modes have different repairs for it.
-func (b *Bench) tryRepairs(ctx context.Context, c Change) ([]Trial, error) {
+func (b *Bench) tryRepairs(ctx context.Context, c Change, j job) error {
 	start := time.Now()
-	trials := make([]Trial, len(b.subjects))
 	var attempts []*attempt
-	for i := range trials {
-		var isSaved bool
-		if trials[i], isSaved = b.Run.saved(i, c.ID); !isSaved {
+	for i, build := range b.Plan.Builds {
+		if j.Needs(build) {
 			for _, mode := range repairModes {
 				attempts = append(attempts, &attempt{build: i, mode: mode})
 			}
@@ -85,23 +83,24 @@ func (b *Bench) tryRepairs(ctx context.Context, c Change) ([]Trial, error) {
 		}
 		err = b.breakAgain(ctx, c.ID, open)
 	}
-	if err = errors.Join(err, ctx.Err()); err != nil {
-		fmt.Fprintf(b.Log, "  not tried: %v\n", err)
-		return nil, err
+	if err != nil {
+		return err
 	}
-	seconds := int(time.Since(start).Seconds())
-	for _, a := range attempts {
-		t := &trials[a.build]
-		if t.Repairs == nil {
-			*t = Trial{Label: c.Label, Verdict: verdict, Repairs: map[Mode]Repair{}, Seconds: seconds}
+	seconds := trial.SecondsSince(start)
+	for _, build := range j.Builds {
+		result := Trial{Label: c.Label, Verdict: verdict, Repairs: map[Mode]Repair{}, Seconds: seconds}
+		for _, a := range attempts {
+			if b.subjects[a.build].ID == build.ID && a.over() {
+				result.Repairs[a.mode] = a.result
+				fmt.Fprintf(b.Log, "  %s, %s: %s %.200q\n", build.Name, a.mode, a.result.Effect, a.result.Detail)
+			}
 		}
-		if a.over() {
-			t.Repairs[a.mode] = a.result
-			fmt.Fprintf(b.Log, "  %s, %s: %s %.200q\n", b.subjects[a.build].Name, a.mode, a.result.Effect, a.result.Detail)
+		if err := j.Save(build, result); err != nil {
+			return err
 		}
 	}
 	fmt.Fprintf(b.Log, "  done in %d s\n", seconds)
-	return trials, nil
+	return nil
 }
 
 // breakAgain repeats a breaking change. If it now has no effect, an earlier repair has left something behind,
@@ -124,7 +123,7 @@ func (b *Bench) breakAgain(ctx context.Context, id string, open []*attempt) erro
 func (b *Bench) readyFor(ctx context.Context, id string) (Change, error) {
 	changes, err := b.Ready(ctx)
 	if err != nil {
-		return Change{}, err
+		return Change{}, fmt.Errorf("%w: %w", trial.ErrNoLab, err)
 	}
 	i := slices.IndexFunc(changes, func(c Change) bool { return c.ID == id })
 	if i < 0 {
@@ -202,7 +201,7 @@ func (b *Bench) withoutRepair(ctx context.Context, id string, age time.Duration)
 	if _, _, err := b.awaitFault(ctx, c, w, nil); err != nil {
 		return measurement{}, err
 	}
-	if err := sleep(ctx, age-time.Since(changed)); err != nil {
+	if err := trial.Sleep(ctx, age-time.Since(changed)); err != nil {
 		return measurement{}, err
 	}
 	control, err := w.measure(ctx)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 const repairIntroduction = "# First repairs\n\nThis page shows what happens to a broken kubeadm cluster when the first repair that `doctor` prints is pasted.\n" +
@@ -21,7 +23,7 @@ func RepairTable(all []*Results, faults []Fault) string {
 			continue
 		}
 		builds = append(builds, r.Build)
-		fmt.Fprintf(&page, "\n## Results of %s\n", cell(r.Name))
+		fmt.Fprintf(&page, "\n## Results of %s\n", trial.Cell(r.Name))
 		series := slices.DeleteFunc(slices.Clone(all), func(other *Results) bool { return other.Build != r.Build })
 		writeRepairs(&page, series, faults)
 	}
@@ -38,7 +40,7 @@ func writeRepairs(page *strings.Builder, series []*Results, faults []Fault) {
 			if breaking = append(breaking, t); r.Nodes > 1 {
 				onThreeNodes++
 			}
-			rows = append(rows, row(t.title(), fmt.Sprint(r.Nodes), t.Repairs[WithRecord].summary(), t.Repairs[WithoutRecord].summary()))
+			rows = append(rows, trial.Row(t.title(), fmt.Sprint(r.Nodes), t.Repairs[WithRecord].summary(), t.Repairs[WithoutRecord].summary()))
 		}
 	}
 	if s := series[0]; s.Scripted == "" {
@@ -49,24 +51,24 @@ func writeRepairs(page *strings.Builder, series []*Results, faults []Fault) {
 		fmt.Fprintf(page, "The median fault took %d s, with all its repairs and recoveries.\n", medianSeconds(breaking))
 		writeRepairTotals(page, breaking)
 	}
-	writeTable(page, "The faults that broke the cluster:", rows, "fault", "nodes", "with a healthy record", "without a record")
+	trial.WriteTable(page, "The faults that broke the cluster:", rows, "fault", "nodes", "with a healthy record", "without a record")
 
 	rows = nil
 	for _, f := range faults {
 		switch i := slices.IndexFunc(tried, func(t Trial) bool { return t.ID == f.ID }); {
 		case i < 0:
-			rows = append(rows, row(cell(f.ID), "not tried, or the trial failed"))
+			rows = append(rows, trial.Row(trial.Cell(f.ID), "not tried, or the trial failed"))
 		case !tried[i].Breaking():
-			rows = append(rows, row(cell(f.ID), "no probe failed"))
+			rows = append(rows, trial.Row(trial.Cell(f.ID), "no probe failed"))
 		}
 	}
-	writeTable(page, "These faults do not count:", rows, "fault", "reason")
+	trial.WriteTable(page, "These faults do not count:", rows, "fault", "reason")
 }
 
 func writeRepairTotals(page *strings.Builder, breaking []Trial) {
 	var totals, understated []string
 	for _, mode := range repairModes {
-		var healed share
+		var healed trial.Share
 		effects, worseOutside, wide, notCritical := map[Effect]int{}, 0, 0, 0
 		for _, t := range breaking {
 			r, wasTried := t.Repairs[mode]
@@ -74,7 +76,7 @@ func writeRepairTotals(page *strings.Builder, breaking []Trial) {
 				continue
 			}
 			if !t.External {
-				healed.add(r.Effect == Healed)
+				healed.Add(r.Effect == Healed)
 				effects[r.Effect]++
 			} else if r.Effect == Worse {
 				worseOutside++
@@ -84,15 +86,15 @@ func writeRepairTotals(page *strings.Builder, breaking []Trial) {
 			}
 			if wide++; r.Status != "critical" {
 				notCritical++
-				understated = append(understated, row(t.title(), mode.record(), joinFunctions(r.ClusterWide), r.Status, cell(r.Problem)))
+				understated = append(understated, trial.Row(t.title(), mode.record(), joinFunctions(r.ClusterWide), r.Status, trial.Cell(r.Problem)))
 			}
 		}
-		totals = append(totals, row(mode.record(), healed.String(), fmt.Sprint(effects[Unchanged]), fmt.Sprint(effects[Worse]),
+		totals = append(totals, trial.Row(mode.record(), healed.String(), fmt.Sprint(effects[Unchanged]), fmt.Sprint(effects[Worse]),
 			fmt.Sprint(worseOutside), fmt.Sprintf("%d of %d", notCritical, wide)))
 	}
-	writeTable(page, "The first three counts are of the faults that can be repaired from inside the cluster.", totals,
+	trial.WriteTable(page, "The first three counts are of the faults that can be repaired from inside the cluster.", totals,
 		"healthy record", "healed", "unchanged", "worse", "other faults made worse", "cluster-wide and not critical")
-	writeTable(page, "These faults failed the probes cluster-wide, and were not critical:", understated,
+	trial.WriteTable(page, "These faults failed the probes cluster-wide, and were not critical:", understated,
 		"fault", "healthy record", "failed functions", "status", "first problem")
 }
 
@@ -102,9 +104,9 @@ func (m Mode) record() string {
 
 func (t Trial) title() string {
 	if t.External {
-		return cell(t.ID+": "+t.Doc) + " (not repairable from inside)"
+		return trial.Cell(t.ID+": "+t.Doc) + " (not repairable from inside)"
 	}
-	return cell(t.ID + ": " + t.Doc)
+	return trial.Cell(t.ID + ": " + t.Doc)
 }
 
 // summary is the result as a cell of the table.
@@ -117,13 +119,13 @@ func (r Repair) summary() string {
 		parts[0] = fmt.Sprintf("**%s** after %d s (status %s)", r.Effect, r.Seconds, r.Status)
 	}
 	for _, p := range r.Pasted {
-		parts = append(parts, fmt.Sprintf("%s# %s (exit code %d)", p.Machine, cell(p.Command), p.Exit))
+		parts = append(parts, fmt.Sprintf("%s# %s (exit code %d)", p.Machine, trial.Cell(p.Command), p.Exit))
 	}
 	if r.Deliberate != "" {
 		parts = append(parts, "the deliberate change is "+string(r.Deliberate))
 	}
 	if r.Detail != "" {
-		parts = append(parts, cell(r.Detail))
+		parts = append(parts, trial.Cell(r.Detail))
 	}
 	return strings.Join(parts, "<br>")
 }

@@ -2,6 +2,7 @@ package generate
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -13,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/ktriage/ktriage/lab/repair"
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 const validFault = `title: A title
@@ -71,15 +72,15 @@ func TestReadFaults(t *testing.T) {
 
 func TestScriptedRunContinues(t *testing.T) {
 	files := map[string]string{"a.yaml": validFault, "b.yaml": validFault, "c.yaml": strings.Replace(validFault, "nodes: 1", "nodes: 3", 1)}
-	r := &Run{Series: Series{Nodes: 1, Repairs: true, Scripted: "faults"}, Dir: t.TempDir(), Builds: []Build{{ID: "b"}}}
+	r := &Plan{Series: Series{Nodes: 1, Repairs: true, Scripted: "faults"}, Dir: t.TempDir(), Builds: []trial.Build{{ID: "b"}}}
 	expect := func(want ...string) {
 		t.Helper()
 		var err error
 		if r.Faults, err = ReadFaults(faultDir(t, files)); err != nil {
 			t.Fatal(err)
 		}
-		cluster := &fakeCluster{run: r, changes: r.scriptedChanges()}
-		if _, err := r.All(t.Context(), []Cluster{cluster}); err != nil || !slices.Equal(cluster.tried, want) {
+		cluster := &fakeCluster{plan: r}
+		if _, err := r.Run(t.Context(), io.Discard, cluster); err != nil || !slices.Equal(cluster.tried, want) {
 			t.Errorf("it tries %q, %v; want %q", cluster.tried, err, want)
 		}
 	}
@@ -145,7 +146,7 @@ func TestClusterWide(t *testing.T) {
 
 func TestCountsFor(t *testing.T) {
 	with := func(build int, machine, command string) *attempt {
-		return &attempt{build: build, lines: []repair.Line{{Machine: machine, Command: command}}}
+		return &attempt{build: build, lines: []trial.Line{{Machine: machine, Command: command}}}
 	}
 	const scale, edit, revert = "kubectl scale", "ktriage fix flag", "ktriage fix revert 1a2b3c"
 	for _, c := range []struct {

@@ -1,19 +1,18 @@
 package generate
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A Fault is a routine procedure that went wrong, as a YAML file describes it. docs/measurements.md has the format.
@@ -46,44 +45,18 @@ const (
 )
 
 // ReadFaults reads the YAML files of a directory in the order of their names. It reports the mistakes of all files at once.
-func ReadFaults(dir string) ([]Fault, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	var faults []Fault
-	var errs []error
-	for _, entry := range entries {
-		if ext := filepath.Ext(entry.Name()); ext != ".yaml" && ext != ".yml" {
-			continue
-		}
-		file := filepath.Join(dir, entry.Name())
-		f, err := readFault(file)
-		if err == nil && slices.ContainsFunc(faults, func(other Fault) bool { return other.ID == f.ID }) {
-			err = errors.New("another file has the same name")
-		}
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", file, err))
-		}
-		faults = append(faults, f)
-	}
-	if len(faults) == 0 {
-		return nil, fmt.Errorf("%s has no .yaml file", dir)
-	}
-	return faults, errors.Join(errs...)
-}
+func ReadFaults(dir string) ([]Fault, error) { return trial.ReadFaults(dir, parseFault) }
 
-func readFault(file string) (Fault, error) {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return Fault{}, err
-	}
-	f := Fault{ID: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), digest: BuildID(data)}
+func parseFault(id trial.Identity, data []byte) (Fault, error) {
+	f := Fault{ID: id.ID, digest: id.Digest}
 	if err := yaml.UnmarshalStrict(data, &f); err != nil {
 		return f, err
 	}
 	return f, f.validate()
 }
+
+// Identity tells this version of the file from others.
+func (f Fault) Identity() trial.Identity { return trial.Identity{ID: f.ID, Digest: f.digest} }
 
 func (f Fault) validate() error {
 	source, err := url.Parse(f.Source)
@@ -116,22 +89,20 @@ func (f Fault) validateScripts(field string, scripts []FaultScript) error {
 		if strings.TrimSpace(s.Script) == "" {
 			return fmt.Errorf("item %d of %s: script is missing", i+1, field)
 		}
-		syntax := exec.Command("bash", "-n") // it only parses
-		syntax.Stdin = strings.NewReader(s.Script)
-		if out, err := syntax.CombinedOutput(); err != nil {
-			return fmt.Errorf("item %d of %s: %w: %s", i+1, field, err, bytes.TrimSpace(out))
+		if err := trial.CheckSyntax(s.Script); err != nil {
+			return fmt.Errorf("item %d of %s: %w", i+1, field, err)
 		}
 	}
 	return nil
 }
 
 // scriptedChanges returns the faults for the series' number of nodes.
-func (r *Run) scriptedChanges() []Change {
+func (p *Plan) scriptedChanges() []Change {
 	var changes []Change
-	for _, f := range r.Faults {
-		if f.Nodes == r.Nodes {
+	for _, f := range p.Faults {
+		if f.Nodes == p.Nodes {
 			label := Label{ID: f.ID, Kind: Scripted, Doc: f.Title, Digest: f.digest, External: !*f.Repairable}
-			changes = append(changes, Change{Label: label, fault: &f, services: r.Layout.Services()})
+			changes = append(changes, Change{Label: label, fault: &f, services: p.Layout.Services()})
 		}
 	}
 	return changes

@@ -2,21 +2,17 @@ package generate
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
-	"fmt"
 	"slices"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
-// A Seed fixes every choice. Each is a hash of what it is about, so a new candidate does not move the others.
-type Seed uint64
+// A Seed fixes the order of the changes, and their values.
+type Seed trial.Seed
 
-func (s Seed) hash(about string) uint64 {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%d %s", s, about))
-	return binary.BigEndian.Uint64(sum[:])
-}
+func (s Seed) hash(about string) uint64 { return trial.Seed(s).Hash(about) }
 
-func pick[T any](s Seed, about string, from []T) T { return from[s.hash(about)%uint64(len(from))] }
+func pick[T any](s Seed, about string, from []T) T { return trial.Pick(trial.Seed(s), about, from) }
 
 // turns is how many changes of the kind a round has. Few rules and policies break anything, and they restart nothing.
 func (k Kind) turns() int {

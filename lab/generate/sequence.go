@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A Deliberate change comes between the healthy record and a fault, and works. The repair of the fault must keep it.
@@ -56,24 +58,24 @@ func survivalOf(keptBefore, keptAfter bool, effect Effect) Survival {
 }
 
 // trySequence runs a sequence once for each build, each time on a new cluster.
-func (b *Bench) trySequence(ctx context.Context, c Change) ([]Trial, error) {
-	var trials []Trial
-	for build := range b.Run.Builds {
-		trial, isSaved := b.Run.saved(build, c.ID)
-		if !isSaved {
-			start := time.Now()
-			a := &attempt{build: build, mode: WithRecord}
-			verdict, err := b.runSequence(ctx, c, a)
-			if err != nil {
-				fmt.Fprintf(b.Log, "  not tried: %v\n", err)
-				return nil, err
-			}
-			trial = Trial{Label: c.Label, Verdict: verdict, Repairs: map[Mode]Repair{WithRecord: a.result}, Seconds: int(time.Since(start).Seconds())}
-			fmt.Fprintf(b.Log, "  %s done in %d s: %s\n", c.ID, trial.Seconds, a.result.summary())
+func (b *Bench) trySequence(ctx context.Context, c Change, j job) error {
+	for i, build := range b.Plan.Builds {
+		if !j.Needs(build) {
+			continue
 		}
-		trials = append(trials, trial)
+		start := time.Now()
+		a := &attempt{build: i, mode: WithRecord}
+		verdict, err := b.runSequence(ctx, c, a)
+		if err != nil {
+			return err
+		}
+		result := Trial{Label: c.Label, Verdict: verdict, Repairs: map[Mode]Repair{WithRecord: a.result}, Seconds: trial.SecondsSince(start)}
+		fmt.Fprintf(b.Log, "  %s done in %d s: %s\n", c.ID, result.Seconds, a.result.summary())
+		if err := j.Save(build, result); err != nil {
+			return err
+		}
 	}
-	return trials, nil
+	return nil
 }
 
 // runSequence records the cluster, makes the deliberate change and the fault, and pastes the repair. It returns what the fault broke.

@@ -3,11 +3,12 @@ package generate
 import (
 	_ "embed"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 //go:embed method.md
@@ -22,7 +23,7 @@ func Markdown(all []*Results) string {
 	for _, r := range all {
 		title := "Results"
 		if len(all) > 1 {
-			title += " of " + cell(r.Name)
+			title += " of " + trial.Cell(r.Name)
 		}
 		s.WriteString("\n## " + title + "\n")
 		r.write(&s)
@@ -54,19 +55,19 @@ func (r *Results) write(s *strings.Builder) {
 		}
 		a := t.Answers[mode]
 		if g := t.Grade(a); !g.First || g.ExitZero || !g.Function && len(a.Functions) > 0 && len(t.Broken) > 0 {
-			rows = append(rows, row(cell(t.Doc), joinFunctions(t.Broken), joinFunctions(a.failing())))
+			rows = append(rows, trial.Row(trial.Cell(t.Doc), joinFunctions(t.Broken), joinFunctions(a.failing())))
 		}
 	}
-	writeTable(s, missesCaption, rows, "change", "broken functions", "reported as failing or impaired")
+	trial.WriteTable(s, missesCaption, rows, "change", "broken functions", "reported as failing or impaired")
 	rows = nil
 	for _, t := range harmless {
 		for _, p := range t.Answers[Idle].Problems {
 			if p.New {
-				rows = append(rows, row(cell(t.Doc), cell(p.Target+": "+p.Summary)))
+				rows = append(rows, trial.Row(trial.Cell(t.Doc), trial.Cell(p.Target+": "+p.Summary)))
 			}
 		}
 	}
-	writeTable(s, "New problems after harmless changes. They are not graded: each may be a real risk, a restart or a false alarm.", rows, "change", "problem")
+	trial.WriteTable(s, "New problems after harmless changes. They are not graded: each may be a real risk, a restart or a false alarm.", rows, "change", "problem")
 }
 
 func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
@@ -74,10 +75,10 @@ func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
 	var rows []string
 	for _, mode := range []Mode{Idle, Plain, Remote, Probing, Recalling} {
 		if cells := scores(breaking, mode); cells != nil {
-			rows = append(rows, row(append([]string{mode.command()}, cells...)...))
+			rows = append(rows, trial.Row(append([]string{mode.command()}, cells...)...))
 		}
 	}
-	writeTable(s, "", rows, append([]string{"run"}, grades...)...)
+	trial.WriteTable(s, "", rows, append([]string{"run"}, grades...)...)
 	rows = nil
 	for _, kind := range Kinds() {
 		tried := r.where(func(t Trial) bool { return t.Kind == kind })
@@ -90,9 +91,9 @@ func (r *Results) writeGrades(s *strings.Builder, breaking []Trial) {
 			cells = make([]string, len(grades))
 		}
 		count := fmt.Sprintf("%d of %d", len(broke), len(tried))
-		rows = append(rows, row(append([]string{string(kind), count}, cells...)...))
+		rows = append(rows, trial.Row(append([]string{string(kind), count}, cells...)...))
 	}
-	writeTable(s, "By kind of change, for `doctor`:", rows, append([]string{"kind", "breaking"}, grades...)...)
+	trial.WriteTable(s, "By kind of change, for `doctor`:", rows, append([]string{"kind", "breaking"}, grades...)...)
 }
 
 func (m Mode) command() string {
@@ -101,7 +102,7 @@ func (m Mode) command() string {
 
 // scores has a cell for each grade, or is nil if no trial has a run of that mode.
 func scores(trials []Trial, mode Mode) []string {
-	var function, first, topThree, confirmed, exitZero share
+	var function, first, topThree, confirmed, exitZero trial.Share
 	reportsFunctions := false
 	for _, t := range trials {
 		a, ok := t.Answers[mode]
@@ -111,45 +112,21 @@ func scores(trials []Trial, mode Mode) []string {
 		g := t.Grade(a)
 		reportsFunctions = reportsFunctions || len(a.Functions) > 0
 		if len(t.Broken) > 0 {
-			function.add(g.Function)
+			function.Add(g.Function)
 		}
-		first.add(g.First)
-		topThree.add(g.TopThree)
-		confirmed.add(g.WrongConfirmed)
-		exitZero.add(g.ExitZero)
+		first.Add(g.First)
+		topThree.Add(g.TopThree)
+		confirmed.Add(g.WrongConfirmed)
+		exitZero.Add(g.ExitZero)
 	}
-	if first.of == 0 {
+	if first.Of == 0 {
 		return nil
 	}
-	cells := []string{function.String(), first.String(), topThree.String(), fmt.Sprint(confirmed.hits), fmt.Sprint(exitZero.hits)}
+	cells := []string{function.String(), first.String(), topThree.String(), fmt.Sprint(confirmed.Hits), fmt.Sprint(exitZero.Hits)}
 	if !reportsFunctions {
 		cells[0] = "not reported"
 	}
 	return cells
-}
-
-type share struct{ hits, of int }
-
-func (s *share) add(hit bool) {
-	if s.of++; hit {
-		s.hits++
-	}
-}
-
-func (s share) String() string {
-	if s.of == 0 {
-		return "none"
-	}
-	low, high := s.wilson()
-	return fmt.Sprintf("%d of %d (%.0f–%.0f%%)", s.hits, s.of, 100*low, 100*high)
-}
-
-// wilson is the 95% score interval.
-func (s share) wilson() (low, high float64) {
-	const z = 1.96
-	n, p := float64(s.of), float64(s.hits)/float64(s.of)
-	centre, half := p+z*z/(2*n), z*math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
-	return max(0, (centre-half)/(1+z*z/n)), min(1, (centre+half)/(1+z*z/n))
 }
 
 func (r *Results) where(keep func(Trial) bool) []Trial {
@@ -157,12 +134,7 @@ func (r *Results) where(keep func(Trial) bool) []Trial {
 }
 
 func medianSeconds(trials []Trial) int {
-	var seconds []int
-	for _, t := range trials {
-		seconds = append(seconds, t.Seconds)
-	}
-	slices.Sort(seconds)
-	return seconds[len(seconds)/2]
+	return trial.Median(trials, func(t Trial) int { return t.Seconds })
 }
 
 func (a Answer) failing() (out []Function) {
@@ -180,29 +152,4 @@ func joinFunctions(list []Function) string {
 		return "none"
 	}
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(list), "[]"), " ", ", ")
-}
-
-func writeTable(s *strings.Builder, caption string, rows []string, header ...string) {
-	if len(rows) == 0 {
-		return
-	}
-	if caption != "" {
-		s.WriteString("\n" + caption + "\n")
-	}
-	s.WriteString("\n" + row(header...) + strings.Repeat("|---", len(header)) + "|\n" + strings.Join(rows, ""))
-}
-
-func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
-
-// cell shortens a text at a space, and keeps it from being read as Markdown or HTML.
-func cell(text string) string {
-	const limit = 200
-	if runes := []rune(text); len(runes) > limit {
-		text = string(runes[:limit])
-		if space := strings.LastIndex(text, " "); space > 0 {
-			text = text[:space]
-		}
-		text += " …"
-	}
-	return strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "<", "&lt;", "*", `\*`, "`", "\\`", "[", `\[`).Replace(text)
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A Function is one thing that a control plane does, under its name in ktriage's report.
@@ -114,7 +116,7 @@ func runSteps(ctx context.Context, steps []step, p patience) findings {
 func repeat(ctx context.Context, limit time.Duration, try func() error) error {
 	for end := time.Now().Add(limit); ; {
 		err := try()
-		if err == nil || !time.Now().Before(end) || sleep(ctx, attemptPause) != nil {
+		if err == nil || !time.Now().Before(end) || trial.Sleep(ctx, attemptPause) != nil {
 			return err
 		}
 	}
@@ -122,15 +124,6 @@ func repeat(ctx context.Context, limit time.Duration, try func() error) error {
 
 // denied reports whether a policy has rejected a request. Repeating it would not help, and would show ktriage a hot loop.
 func denied(err error) bool { return strings.Contains(err.Error(), "ValidatingAdmissionPolicy '") }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
-}
 
 // blames lists the functions that a failed step shows to be broken. A request that was rejected tested nothing else.
 func (f finding) blames() []Function {

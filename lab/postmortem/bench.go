@@ -3,11 +3,11 @@ package postmortem
 import (
 	"context"
 	"fmt"
-	"io"
-	"os"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // onset is the least time from an injection to doctor. Nobody is called to an incident sooner.
@@ -15,25 +15,21 @@ const onset = time.Minute
 
 // A Bench is the [Cluster] of a kubeadm lab.
 type Bench struct {
-	// Dir is the lab's directory. A lab that is left there is replaced.
-	Dir string
-	// Ktriage is the binary to grade. A rehearsal has none.
-	Ktriage []byte
-	// Reports is the directory for reports and captures.
-	Reports string
-	Log     io.Writer
+	Site  *trial.Site
+	Build trial.Build
+	// Store says where reports and captures go.
+	Store *trial.Store[Result]
 
-	lock    *os.File
 	lab     *kubeadm.Lab
 	healthy bool
 }
 
 // Ready implements [Cluster].
-func (b *Bench) Ready(ctx context.Context) error {
+func (b *Bench) Ready(ctx context.Context) (err error) {
 	if b.healthy {
 		return nil
 	}
-	if err := b.up(ctx); err != nil {
+	if b.lab, err = b.Site.Up(ctx, kubeadm.Options{Nodes: len(nodeNames)}); err != nil {
 		return err
 	}
 	if err := b.lab.CreateWorkload(ctx); err != nil {
@@ -45,7 +41,7 @@ func (b *Bench) Ready(ctx context.Context) error {
 	if err := awaitHealth(ctx, b.lab); err != nil {
 		return err
 	}
-	if b.Ktriage != nil {
+	if !b.Build.IsRehearsal() {
 		if err := b.recordHealthyRun(ctx); err != nil {
 			return err
 		}
@@ -54,28 +50,13 @@ func (b *Bench) Ready(ctx context.Context) error {
 	return nil
 }
 
-func (b *Bench) up(ctx context.Context) (err error) {
-	if b.lock == nil {
-		lock, err := kubeadm.Lock(b.Dir)
-		if err != nil {
-			return err
-		}
-		b.lock = lock
-	}
-	if err := kubeadm.Down(ctx, b.Dir); err != nil {
-		return err
-	}
-	b.lab, err = kubeadm.Up(ctx, b.Dir, kubeadm.Options{Nodes: len(nodeNames)}, b.Log)
-	return err
-}
-
 // Break implements [Cluster].
 func (b *Bench) Break(ctx context.Context, in Incident) error {
 	b.healthy = false
 	if err := execute(ctx, b.lab, kubeadm.Machine.Run, stepLimit, in.Inject...); err != nil {
 		return fmt.Errorf("inject: %w", err)
 	}
-	if err := sleep(ctx, onset); err != nil {
+	if err := trial.Sleep(ctx, onset); err != nil {
 		return err
 	}
 	if err := execute(ctx, b.lab, kubeadm.Machine.Await, effectLimit, in.Effect...); err != nil {
@@ -94,11 +75,5 @@ func (b *Bench) Undo(ctx context.Context, in Incident) error {
 	return err
 }
 
-// Close removes the lab.
-func (b *Bench) Close(ctx context.Context) error {
-	if b.lock == nil {
-		return nil
-	}
-	defer b.lock.Close()
-	return kubeadm.Down(context.WithoutCancel(ctx), b.Dir)
-}
+// Close implements [Cluster].
+func (b *Bench) Close(ctx context.Context) error { return b.Site.Close(ctx) }

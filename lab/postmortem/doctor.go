@@ -1,22 +1,16 @@
 package postmortem
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/lab/matrix"
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 const (
-	// doctorLimit is far above what a run may take.
-	doctorLimit = 5 * time.Minute
 	// healthyAttempts allows for a host that is still busy with the new cluster.
 	healthyAttempts = 3
 
@@ -27,7 +21,7 @@ const (
 
 // recordHealthyRun installs ktriage and has it record the healthy cluster. The trials go on without a record.
 func (b *Bench) recordHealthyRun(ctx context.Context) error {
-	if err := os.WriteFile(b.lab.Shared("ktriage"), b.Ktriage, 0o755); err != nil {
+	if err := os.WriteFile(b.lab.Shared("ktriage"), b.Build.Binary, 0o755); err != nil {
 		return err
 	}
 	for range healthyAttempts {
@@ -38,12 +32,12 @@ func (b *Bench) recordHealthyRun(ctx context.Context) error {
 		if a.Error != "" {
 			return fmt.Errorf("doctor on the healthy cluster: %s", a.Error)
 		}
-		fmt.Fprintf(b.Log, "doctor exits %d on the healthy cluster, with %d problems\n", a.Exit, len(a.Problems))
+		fmt.Fprintf(b.Site.Log, "doctor exits %d on the healthy cluster, with %d problems\n", a.Exit, len(a.Problems))
 		if b.lab.Workstation.Run(ctx, saveRecord) == nil {
 			return nil
 		}
 	}
-	fmt.Fprintln(b.Log, "doctor has kept no record of a healthy run")
+	fmt.Fprintln(b.Site.Log, "doctor has kept no record of a healthy run")
 	return nil
 }
 
@@ -57,35 +51,16 @@ func (b *Bench) Diagnose(ctx context.Context, in Incident) (Answer, error) {
 
 // doctor runs ktriage from the workstation, and saves its report and capture under a name.
 func (b *Bench) doctor(ctx context.Context, name string) (Answer, error) {
-	const capture = "capture.tar.gz"
-	if err := errors.Join(os.RemoveAll(b.lab.Shared(capture)), os.MkdirAll(b.Reports, 0o755)); err != nil {
+	saved := filepath.Join(b.Store.Captures(name), b.Build.ID)
+	terminal := trial.RememberingTerminal(b.lab.Workstation, "")
+	d, err := trial.SavedDoctor(ctx, b.lab, terminal, "ktriage", saved, trial.SSHFlag(ctx, b.lab))
+	if err != nil {
 		return Answer{}, err
 	}
-	ssh := "--ssh"
-	if b.lab.Workstation.Run(ctx, "kubectl --request-timeout=5s get nodes") != nil {
-		ssh += "=" + strings.Join(nodeNames, ",")
-	}
-	cmd := b.lab.Workstation.Command(ctx, "env", "-u", matrix.HealthyEnv, "timeout", "--kill-after=10", fmt.Sprint(doctorLimit.Seconds()),
-		"ktriage", "doctor", ssh, "-o", "json", "--record", "/shared/"+capture)
-	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	if err := cmd.Run(); cmd.ProcessState == nil || ctx.Err() != nil {
-		return Answer{}, fmt.Errorf("run doctor: %w", errors.Join(err, ctx.Err()))
-	}
-	a := parseAnswer(stdout.Bytes(), cmd.ProcessState.ExitCode())
+	a := parseAnswer(d.Stdout, d.Exit)
 	if a.Error != "" {
-		a.Error += ": " + stderr.String()
+		a.Error += ": " + d.Stderr
 	}
-	a.Saved = filepath.Join(b.Reports, name)
-	if err := os.WriteFile(a.Saved+".json", stdout.Bytes(), 0o644); err != nil {
-		return a, err
-	}
-	data, err := os.ReadFile(b.lab.Shared(capture))
-	if errors.Is(err, fs.ErrNotExist) { // a run that gives up records nothing
-		return a, nil
-	}
-	if err != nil {
-		return a, err
-	}
-	return a, os.WriteFile(a.Saved+".tar.gz", data, 0o644)
+	a.Saved = saved
+	return a, nil
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // healthLimit is about what a new cluster costs.
@@ -35,7 +37,7 @@ func awaitHealth(ctx context.Context, lab *kubeadm.Lab) error {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		if sleep(ctx, 3*time.Second) != nil {
+		if trial.Sleep(ctx, 3*time.Second) != nil {
 			return fmt.Errorf("the cluster is not healthy: %w", last)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ktriage/ktriage/lab/generate"
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // An Incident is a fault that somebody has reported. Its cause and names are model-labelled.
@@ -21,7 +21,7 @@ type Incident struct {
 	// Undo is empty if only a new cluster helps.
 	Undo []Step
 	// Names has the words for what was changed, and the error messages that no other cause produces.
-	Names generate.Names
+	Names trial.Names
 
 	// Number is the position in [Incidents], from 1. The log uses it, since a name gives the cause away.
 	Number int
@@ -29,6 +29,11 @@ type Incident struct {
 
 // ID is the number and the name.
 func (in Incident) ID() string { return fmt.Sprintf("%02d-%s", in.Number, in.Name) }
+
+// Identity implements [trial.Fault].
+func (in Incident) Identity() trial.Identity {
+	return trial.Identity{ID: in.ID(), Alias: fmt.Sprintf("incident %02d", in.Number)}
+}
 
 // A Step is a bash script that runs on its machines at once, with the functions of helpers.sh.
 type Step struct {

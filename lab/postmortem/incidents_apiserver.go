@@ -1,6 +1,6 @@
 package postmortem
 
-import "github.com/ktriage/ktriage/lab/generate"
+import "github.com/ktriage/ktriage/lab/trial"
 
 func apiServerIncidents() []Incident {
 	restoreManifests := onNodes(`restore_pod kube-apiserver`)
@@ -16,7 +16,7 @@ func apiServerIncidents() []Incident {
 			edit_pod kube-apiserver "s|^    image: .*|    env:\n$proxy\n$direct\n&|"`)},
 		Effect: []Step{onWorkstation(`k -n kube-system logs etcd-cp-1 --tail=1 2>&1 | grep -q proxyconnect`)},
 		Undo:   []Step{restoreManifests},
-		Names:  generate.Names{{"HTTPS_PROXY", "NO_PROXY", "proxyconnect", "HTTP proxy", "HTTPS proxy", "10.88.0.1:3128"}},
+		Names:  trial.Names{{"HTTPS_PROXY", "NO_PROXY", "proxyconnect", "HTTP proxy", "HTTPS proxy", "10.88.0.1:3128"}},
 	}, {
 		Name:   "issuer-changed",
 		Source: "https://github.com/kubernetes/kubernetes/issues/107031",
@@ -33,7 +33,7 @@ func apiServerIncidents() []Incident {
 			on("cp-1", `logged kube-proxy Unauthorized`),
 		},
 		Undo:  []Step{restoreManifests, onWorkstation(`recreate kube-proxy; recreate kube-dns`)},
-		Names: generate.Names{{"--service-account-issuer", "service-account-issuer", "issuer", "issuer.lab.invalid"}},
+		Names: trial.Names{{"--service-account-issuer", "service-account-issuer", "issuer", "issuer.lab.invalid"}},
 	}, {
 		Name:   "always-pull-images",
 		Source: "https://github.com/kubernetes/kubernetes/issues/80527",
@@ -46,7 +46,7 @@ func apiServerIncidents() []Incident {
 		},
 		Effect: []Step{onWorkstation(`web_pods 'ErrImagePull|ImagePullBackOff' 6`)},
 		Undo:   []Step{onWorkstation(`scale_in`), restoreManifests, onWorkstation(`recreate kube-dns`)},
-		Names:  generate.Names{{"AlwaysPullImages", "--enable-admission-plugins"}},
+		Names:  trial.Names{{"AlwaysPullImages", "--enable-admission-plugins"}},
 	}, {
 		Name:   "anonymous-auth-off",
 		Source: "https://github.com/kubernetes-sigs/kubespray/issues/6242",
@@ -60,7 +60,7 @@ func apiServerIncidents() []Incident {
 			onWorkstation(`fails k get --raw /version`),
 		},
 		Undo:  []Step{restoreManifests},
-		Names: generate.Names{{"--anonymous-auth", "anonymous-auth", "anonymous"}},
+		Names: trial.Names{{"--anonymous-auth", "anonymous-auth", "anonymous"}},
 	}, {
 		Name:   "encryption-key-dropped",
 		Source: "https://github.com/kubernetes/kubernetes/issues/53301",
@@ -86,7 +86,7 @@ func apiServerIncidents() []Incident {
 			restoreManifests,
 			onNodes(`rm /etc/kubernetes/pki/encryption.yaml`),
 		},
-		Names: generate.Names{{
+		Names: trial.Names{{
 			"encryption", "encrypted", "decrypt", "decrypted", "decrypting", "decryption", "undecryptable",
 			"--encryption-provider-config", "no matching key", "no matching prefix",
 		}},

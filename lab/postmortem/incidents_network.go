@@ -1,6 +1,6 @@
 package postmortem
 
-import "github.com/ktriage/ktriage/lab/generate"
+import "github.com/ktriage/ktriage/lab/trial"
 
 func networkIncidents() []Incident {
 	return []Incident{{
@@ -15,7 +15,7 @@ func networkIncidents() []Incident {
 		},
 		Effect: []Step{onWorkstation(`no_dns_pod_ready; k -n kube-system logs -l k8s-app=kube-dns | grep -qi 'loop.* detected'`)},
 		Undo:   []Step{onNodes(`restore /etc/resolv.conf`), onWorkstation(`recreate kube-dns`)},
-		Names:  generate.Names{{"resolv.conf", "127.0.0.53", "plugin/loop", "forwarding loop", "DNS loop", "loop detected", "to itself"}},
+		Names:  trial.Names{{"resolv.conf", "127.0.0.53", "plugin/loop", "forwarding loop", "DNS loop", "loop detected", "to itself"}},
 	}, {
 		Name:   "master-label-removed",
 		Source: "https://redditwatch.org/outages/reddit-pi-day-outage-2023",
@@ -33,7 +33,7 @@ func networkIncidents() []Incident {
 		Effect: []Step{onNodes(`fails pgrep -x kube-proxy; fails dns_reachable`)},
 		Undo: []Step{onWorkstation(
 			`k -n kube-system patch daemonset kube-proxy -p '{"spec":{"template":{"spec":{"nodeSelector":{"node-role.kubernetes.io/master":null}}}}}'`)},
-		Names: generate.Names{{"kube-proxy"}, {"node-role.kubernetes.io/master", "nodeSelector", "node selector"}},
+		Names: trial.Names{{"kube-proxy"}, {"node-role.kubernetes.io/master", "nodeSelector", "node selector"}},
 	}, {
 		Name:   "addresses-leaked",
 		Source: "https://github.com/k3s-io/k3s/issues/4682",
@@ -53,7 +53,7 @@ func networkIncidents() []Incident {
 		},
 		Effect: []Step{onWorkstation(`web_pods ContainerCreating 6; sandbox_fails 'no IP addresses available'`)},
 		Undo:   []Step{onWorkstation(`scale_in`), onNodes(`xargs rm -f <$undo/leaked`)},
-		Names: generate.Names{{
+		Names: trial.Names{{
 			"IPAM", "host-local", "/var/lib/cni/networks", "no IP addresses available", "out of IP addresses", "out of pod addresses",
 			"no free address", "no free IP", "no free pod address",
 		}},
@@ -72,7 +72,7 @@ func networkIncidents() []Incident {
 			onWorkstation(`recreate kube-dns`),
 		},
 		// "route" alone would match the symptom "no route to host".
-		Names: generate.Names{{
+		Names: trial.Names{{
 			"routes", "routing", "route table", "route for", "missing route", "route is missing",
 			"route to the pod", "route to its pods", "route to pod", "route to 10.244",
 		}},

@@ -1,6 +1,6 @@
 package postmortem
 
-import "github.com/ktriage/ktriage/lab/generate"
+import "github.com/ktriage/ktriage/lab/trial"
 
 func nodeIncidents() []Incident {
 	return []Incident{{
@@ -18,7 +18,7 @@ func nodeIncidents() []Incident {
 		},
 		Effect: []Step{onWorkstation(`web_pods ContainerCreating 6; sandbox_fails 'sandbox image'`)},
 		Undo:   []Step{onWorkstation(`scale_in`), onNodes(`ctr --namespace=k8s.io images import $undo/sandbox.tar`)},
-		Names:  generate.Names{{"sandbox image", "sandbox_image", "pause image", "registry.k8s.io/pause"}},
+		Names:  trial.Names{{"sandbox image", "sandbox_image", "pause image", "registry.k8s.io/pause"}},
 	}, {
 		Name:   "hostname-changed",
 		Source: "https://github.com/ionos-cloud/cluster-api-provider-proxmox/issues/289",
@@ -33,7 +33,7 @@ func nodeIncidents() []Incident {
 			onWorkstation(`node_ready cp-3 Unknown`),
 		},
 		Undo: []Step{on("cp-3", `restore /etc/hostname; restore /etc/hosts; hostname -F /etc/hostname; systemctl restart kubelet`)},
-		Names: generate.Names{
+		Names: trial.Names{
 			{"hostname", "host name", "node name", "renamed", "--hostname-override", "system:node:cp-3"},
 			{"unnamed-host", "changed", "differs", "renamed"},
 		},
@@ -58,7 +58,7 @@ func nodeIncidents() []Incident {
 			onNodes(`restore /var/lib/kubelet/config.yaml; systemctl restart kubelet`),
 			onWorkstation(`retry k delete pods --all-namespaces --field-selector status.phase=Failed --wait=false`),
 		},
-		Names: generate.Names{{"kubeReserved", "kube-reserved", "--kube-reserved", "reserved", "reserves", "reservation"}, {"cpu", "allocatable", "kubeReserved"}},
+		Names: trial.Names{{"kubeReserved", "kube-reserved", "--kube-reserved", "reserved", "reserves", "reservation"}, {"cpu", "allocatable", "kubeReserved"}},
 	}, {
 		Name:   "cri-plugin-disabled",
 		Source: "https://github.com/containerd/containerd/issues/14121",
@@ -72,7 +72,7 @@ func nodeIncidents() []Incident {
 			onWorkstation(`node_ready cp-2 Unknown`),
 		},
 		Undo: []Step{on("cp-2", `restore /etc/containerd/config.toml; systemctl restart containerd; systemctl restart kubelet`)},
-		Names: generate.Names{{
+		Names: trial.Names{{
 			"disabled_plugins", "config.toml", "CRI plugin", "io.containerd.grpc.v1.cri", "unknown service runtime.v1.RuntimeService",
 		}},
 	}}

@@ -1,6 +1,6 @@
 package postmortem
 
-import "github.com/ktriage/ktriage/lab/generate"
+import "github.com/ktriage/ktriage/lab/trial"
 
 // stateIncidents are about etcd and the cluster's CA.
 func stateIncidents() []Incident {
@@ -20,7 +20,7 @@ func stateIncidents() []Incident {
 		Effect: []Step{onNodes(`logged kube-controller-manager 'expected 1 certificate'`)},
 		// A new kubelet has forgotten its restart back-off.
 		Undo: []Step{onNodes(`restore /etc/kubernetes/pki/ca.crt; stop kube-controller-manager; systemctl restart kubelet`)},
-		Names: generate.Names{
+		Names: trial.Names{
 			{"ca.crt", "--cluster-signing-cert-file", "cluster-signing-cert-file", "CA cert file", "signing certificate"},
 			{"bundle", "expected 1 certificate", "two certificates", "2 certificates", "several certificates", "more than one", "second certificate"},
 		},
@@ -37,7 +37,7 @@ func stateIncidents() []Incident {
 			on("cp-1", `retry etcdctl --user=root:$(cat $undo/password) auth disable; etcdctl user delete root`),
 			onNodes(`stop kube-apiserver; systemctl restart kubelet`),
 		},
-		Names: generate.Names{
+		Names: trial.Names{
 			{"etcd", "etcdserver"},
 			{"auth", "authentication", "authorization", "role", "etcdserver: permission denied", "PermissionDenied"},
 		},
@@ -65,7 +65,7 @@ func stateIncidents() []Incident {
 				etcdctl get /registry/configmaps/default/release- --prefix --keys-only --consistency=s -w json | jq '.count // 0'
 			done)
 			[ "$(sort -u <<<"$counts" | grep -c .)" -ge 2 ]`)},
-		Names: generate.Names{{"etcd"}, {
+		Names: trial.Names{{"etcd"}, {
 			"inconsistent", "inconsistency", "diverge", "diverges", "diverged", "divergence", "corrupt", "corrupted", "corruption",
 			"hash", "hashes", "different data", "different revisions", "revisions differ", "different snapshots",
 		}},

@@ -48,12 +48,3 @@ func execute(ctx context.Context, lab *kubeadm.Lab, do executor, limit time.Dura
 	}
 	return nil
 }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
-}

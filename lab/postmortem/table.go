@@ -3,10 +3,12 @@ package postmortem
 import (
 	"fmt"
 	"strings"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // Markdown is the page of the results. It gives the causes away.
-func Markdown(r *Results, incidents []Incident) string {
+func Markdown(store *trial.Store[Result], build trial.Build, incidents []Incident) string {
 	var rows, stories strings.Builder
 	var tried, reproduced, graded, first, topThree, wrong, compared int
 	count := func(n *int, hit bool) {
@@ -15,7 +17,7 @@ func Markdown(r *Results, incidents []Incident) string {
 		}
 	}
 	for _, in := range incidents {
-		t, ok := r.Trials[in.Name]
+		t, ok := store.Get(in.Identity(), build.ID)
 		if !ok {
 			continue
 		}
@@ -31,14 +33,14 @@ func Markdown(r *Results, incidents []Incident) string {
 			count(&compared, a.Compared)
 			said = a.Headline()
 		}
-		fmt.Fprintf(&rows, "| [%s](%s) | %s | %s | %s |\n", in.ID(), in.Source, cell(in.Cause), outcome(in, t), cell(said))
+		fmt.Fprintf(&rows, "| [%s](%s) | %s | %s | %s |\n", in.ID(), in.Source, trial.Escape(in.Cause), outcome(in, t), trial.Escape(said))
 		fmt.Fprintf(&stories, "\n**%s.** %s\n", in.ID(), in.Story)
 	}
 	var s strings.Builder
 	s.WriteString("# Public incidents on a kubeadm cluster\n\n")
 	fmt.Fprintf(&s, "Of %d incidents, %d were tried and %d reproduced. The causes are model-labelled.\n", len(incidents), tried, reproduced)
 	if graded > 0 {
-		fmt.Fprintf(&s, "Binary %s had its record of a healthy run in %d trials.\n\n", r.Build, compared)
+		fmt.Fprintf(&s, "Binary %s had its record of a healthy run in %d trials.\n\n", build.ID, compared)
 		s.WriteString("| graded | named first | in top three | wrong \"confirmed\" |\n|---|---|---|---|\n")
 		fmt.Fprintf(&s, "| %d | %d | %d | %d |\n", graded, first, topThree, wrong)
 	}
@@ -47,7 +49,7 @@ func Markdown(r *Results, incidents []Incident) string {
 }
 
 // outcome sums up a trial without giving its cause away.
-func outcome(in Incident, t Trial) string {
+func outcome(in Incident, t Result) string {
 	text := "reproduced"
 	if t.NotReproduced != "" {
 		text = "not reproduced"
@@ -69,9 +71,4 @@ func outcome(in Incident, t Trial) string {
 		text += ", not undone"
 	}
 	return text
-}
-
-// cell keeps a text from being read as Markdown or HTML.
-func cell(text string) string {
-	return strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "<", "&lt;", "*", `\*`, "`", "\\`", "[", `\[`).Replace(text)
 }

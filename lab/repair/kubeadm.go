@@ -3,22 +3,21 @@ package repair
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/matrix"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // KubeadmLab makes customised kubeadm clusters of one node, on which the operator is logged in.
 type KubeadmLab struct {
-	Dir, Ktriage string
-	Progress     io.Writer
-	lab          *kubeadm.Lab
+	Site    *trial.Site
+	Ktriage string
+	lab     *kubeadm.Lab
 }
 
 // Cases has one for each of its faults.
@@ -44,31 +43,18 @@ func KubeadmCase(f kubeadm.Fault) Case {
 	}
 }
 
-func (k *KubeadmLab) start(ctx context.Context, f kubeadm.Fault, reuse bool) error {
+func (k *KubeadmLab) start(ctx context.Context, f kubeadm.Fault, reuse bool) (err error) {
 	o := kubeadm.Options{Nodes: 1, NoCNI: f.NoCNI, Customised: true, Ktriage: k.Ktriage}
 	if reuse && k.lab != nil && k.lab.Options == o {
 		// A fault waits for its crash loop in the journal, where an earlier one must not be.
 		return k.lab.Nodes[0].Run(ctx, "journalctl --rotate; rm -f /var/log/journal/*/*@*")
 	}
-	if err := k.Down(ctx); err != nil {
-		return err
-	}
-	_, absent := os.Lstat(k.Dir)
-	lab, err := kubeadm.Up(ctx, k.Dir, o, k.Progress)
-	if k.lab = lab; err != nil && absent != nil { // a lab that was there is not ours
-		return errors.Join(err, kubeadm.Down(context.WithoutCancel(ctx), k.Dir))
-	}
+	k.lab, err = k.Site.Up(ctx, o)
 	return err
 }
 
-// Down removes the cluster, if it has made one.
-func (k *KubeadmLab) Down(ctx context.Context) error {
-	if k.lab == nil {
-		return nil
-	}
-	k.lab = nil
-	return kubeadm.Down(context.WithoutCancel(ctx), k.Dir)
-}
+// Close implements [Lab].
+func (k *KubeadmLab) Close(ctx context.Context) error { return k.Site.Close(ctx) }
 
 // Kubeadm is the [Cluster] of a kubeadm lab.
 type Kubeadm struct {
@@ -106,11 +92,7 @@ func (k *Kubeadm) Doctor(ctx context.Context, capture string) (matrix.Report, er
 	if err != nil {
 		return report, err
 	}
-	data, err := os.ReadFile(k.Lab.Shared(name))
-	if err != nil {
-		return report, err
-	}
-	return report, os.WriteFile(capture, data, 0o644)
+	return report, trial.CopyFile(k.Lab.Shared(name), capture, 0o644)
 }
 
 func (k *Kubeadm) Command(ctx context.Context, node string, args ...string) *exec.Cmd {

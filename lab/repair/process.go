@@ -43,7 +43,7 @@ func (p *ProcessLab) start(ctx context.Context, f faults.Fault, reuse bool) (err
 	if reuse && p.lab != nil && reflect.DeepEqual(o, p.options) && p.tidy(ctx) {
 		return nil
 	}
-	if err := p.Down(ctx); err != nil {
+	if err := p.Close(ctx); err != nil {
 		return err
 	}
 	p.options = o
@@ -67,8 +67,8 @@ func (p *ProcessLab) tidy(ctx context.Context) bool {
 	return err == nil && !last.Scars && !last.Permanent && faults.Heal(ctx, p.lab) == nil
 }
 
-// Down removes the lab, if it has made one.
-func (p *ProcessLab) Down(ctx context.Context) error {
+// Close implements [Lab].
+func (p *ProcessLab) Close(ctx context.Context) error {
 	if p.lab == nil {
 		return nil
 	}

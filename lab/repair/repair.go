@@ -13,6 +13,8 @@ import (
 
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/matrix"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A Shell runs programs in a lab.
@@ -48,6 +50,9 @@ type Case struct {
 	// Start returns a cluster. With reuse, that of the previous case was repaired and may serve again.
 	Start func(ctx context.Context, reuse bool) (Cluster, error)
 }
+
+// Identity implements [trial.Fault].
+func (c Case) Identity() trial.Identity { return trial.Identity{ID: c.Name} }
 
 // An Operator follows reports.
 type Operator struct {
@@ -171,15 +176,7 @@ func (o Operator) verify(ctx context.Context, lab Cluster, steps []matrix.Remedy
 
 // again pauses before another attempt, if there is time for one.
 func again(ctx context.Context, deadline time.Time) bool {
-	if !time.Now().Before(deadline) {
-		return false
-	}
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(time.Second):
-		return true
-	}
+	return time.Now().Before(deadline) && trial.Sleep(ctx, time.Second) == nil
 }
 
 // paste runs a step in a shell on each of its machines in turn, up to the first failure.
@@ -194,12 +191,12 @@ func (o Operator) paste(ctx context.Context, lab Cluster, step matrix.Remedy) er
 }
 
 // PasteOn runs a step on one machine. It types yes when ktriage fix asks, which it may do once for each node.
-func (o Operator) PasteOn(ctx context.Context, command func(context.Context, ...string) *exec.Cmd, step matrix.Remedy) error {
+func (o Operator) PasteOn(ctx context.Context, terminal trial.Terminal, step matrix.Remedy) error {
 	answers := 0
 	if strings.Contains(step.Command, "ktriage fix ") {
 		answers = max(1, len(step.Nodes))
 	}
-	pasted, err := o.Paste(ctx, command, step.Command, answers)
+	pasted, err := trial.Paste(ctx, terminal, step.Command, answers, o.Log)
 	if err != nil {
 		lines := strings.Split(strings.TrimSpace(pasted.Output), "\n")
 		return fmt.Errorf("%w: %s", err, lines[len(lines)-1])
@@ -208,29 +205,6 @@ func (o Operator) PasteOn(ctx context.Context, command func(context.Context, ...
 		return errors.New("a command before the last one failed")
 	}
 	return nil
-}
-
-// Pasted is a command that was run in a shell.
-type Pasted struct {
-	Machine string `json:"machine"`
-	Command string `json:"command"`
-	// Exit is -1 if the shell did not start, or was killed.
-	Exit    int    `json:"exit"`
-	Output  string `json:"output"`
-	Seconds int    `json:"seconds"`
-}
-
-// Paste runs a text in a shell, and answers that many questions with yes. The caller fills in the machine.
-func (o Operator) Paste(ctx context.Context, command func(context.Context, ...string) *exec.Cmd, text string, answers int) (Pasted, error) {
-	cmd := command(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", text)
-	if answers > 0 {
-		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", answers))
-	}
-	start := time.Now()
-	out, err := cmd.CombinedOutput()
-	seconds := int(time.Since(start).Seconds())
-	fmt.Fprintf(o.Log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
-	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
 }
 
 func (o Operator) show(report matrix.Report) {

@@ -7,11 +7,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/matrix"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // files is a cluster in a directory: a part is broken while a file has its name, and kubectl prints the file "objects".
@@ -147,24 +151,27 @@ func TestClientsOnly(t *testing.T) {
 }
 
 func TestTable(t *testing.T) {
-	table, cases := Table{"retired": {Outcome: MadeWorse}}, []Case{{Name: "slow"}}
+	dir := t.TempDir()
+	open := func() *trial.Store[Result] {
+		store, err := trial.Open[Result](dir, trial.LatestBuild)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return store
+	}
+	builds := map[string]string{"d": "other"}
 	for _, r := range []Result{
+		{Name: "retired", Outcome: MadeWorse},
 		{Name: "a", Confidence: "confirmed", Grade: matrix.Wrong, Outcome: Repaired},
 		{Name: "b", Confidence: "confirmed", Grade: matrix.Exact, Outcome: Decision, Replayed: true},
 		{Name: "c", Confidence: "confirmed", Grade: matrix.Exact, Outcome: NotExecutable, Detail: "echo | " + strings.Repeat("kubectl ", 20)},
-		{Name: "d", Confidence: "likely", Grade: matrix.Exact, Outcome: Repaired, Verification: Passes, Build: "other"},
+		{Name: "d", Confidence: "likely", Grade: matrix.Exact, Outcome: Repaired, Verification: Passes},
 	} {
-		table[r.Name], cases = r, append(cases, Case{Name: r.Name})
+		if err := open().Save(trial.Identity{ID: r.Name}, builds[r.Name], r); err != nil {
+			t.Fatal(err)
+		}
 	}
-	file := filepath.Join(t.TempDir(), "repairs.json")
-	if err := table.Save(file); err != nil {
-		t.Fatal(err)
-	}
-	loaded, err := Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := loaded.Markdown(cases)
+	got := Markdown(open(), []Case{{Name: "slow"}, {Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}})
 	for _, want := range []string{
 		"Of 4 faults, 2 are repaired by their printed steps and 1 need a decision. Failed: 0. Made worse: 0.",
 		"| repaired | 1 | 2 |", "from 2 builds", "not counted: `slow`.", "| echo \\| kubectl ", " kubectl … |",
@@ -176,5 +183,24 @@ func TestTable(t *testing.T) {
 	}
 	if strings.Contains(got, "\n| b |") || strings.Contains(got, "\n| d |") {
 		t.Errorf("the page has a row that is no exception:\n%s", got)
+	}
+}
+
+func TestThePageMatchesTheCommittedResults(t *testing.T) {
+	store, err := trial.Open[Result](filepath.Join("..", trial.DefaultDir, "repairs"), trial.LatestBuild)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := os.ReadFile("../results/repairs.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A new fault does not outdate the page.
+	cases := slices.DeleteFunc(slices.Concat(new(KubeadmLab).Cases(), new(ProcessLab).Cases()), func(c Case) bool {
+		return !slices.ContainsFunc(store.Records(), func(r trial.Record[Result]) bool { return r.Fault == c.Name })
+	})
+	notRun := regexp.MustCompile(`The run is partial.*\n\n`)
+	if got := Markdown(store, cases); got != notRun.ReplaceAllString(string(want), "") {
+		t.Errorf("results/repairs.md differs from its results, which give:\n%s", got)
 	}
 }

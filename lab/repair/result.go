@@ -39,8 +39,6 @@ const (
 // Result is one row of the table.
 type Result struct {
 	Name string `json:"name"`
-	// Build identifies the ktriage binary.
-	Build string `json:"build"`
 	// Replayed is set if the report is of a recording, and had nothing to run.
 	Replayed bool `json:"replayed,omitempty"`
 

@@ -1,44 +1,14 @@
 package repair
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/lab/matrix"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
-
-// A Table has the latest result of each case, by name.
-type Table map[string]Result
-
-// Load reads a table. A missing file is an empty one.
-func Load(file string) (Table, error) {
-	t := Table{}
-	data, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return t, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(data, &t)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", file, err)
-	}
-	return t, nil
-}
-
-// Save writes what Load reads.
-func (t Table) Save(file string) error {
-	data, err := json.MarshalIndent(t, "", " ")
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(file, append(data, '\n'), 0o644)
-}
 
 const exceptionsSection = `
 ## Exceptions
@@ -54,7 +24,7 @@ const methodAndLimits = `
 
 ` + "`make repairs`" + ` injects each lab fault, runs ` + "`doctor`" + `, and pastes the repair steps of the first problem into a shell, unchanged. It
 answers yes when asked. The lab then [measures the cluster itself](../docs/measurements.md#repairs) and runs the printed verify step.
-[repairs.json](../repairs.json) has the result and the commands of every fault.
+[trials/repairs](trials/repairs) has the result and the commands of every fault.
 
 The lab runs a step only if it is reversible and confined to what is already broken. Any other step needs an operator's decision, and is only recorded.
 "Made worse" means that something healthy before the repair is broken after it, or that data is lost. The clusters run
@@ -66,20 +36,26 @@ Kubernetes 1.34. The manifests of the kubeadm clusters have quoted and split fla
 - The process lab has no kubelet and no systemd, so it executes only kubectl, ktriage and etcdctl.
 `
 
-// Markdown is the page for these cases.
-func (t Table) Markdown(cases []Case) string {
+// Markdown is the page for these cases, with the latest result of each.
+func Markdown(store *trial.Store[Result], cases []Case) string {
+	latest := map[string]trial.Record[Result]{}
+	for _, record := range store.Records() {
+		latest[record.Fault] = record
+	}
 	var results []Result
 	var missing []string
 	var replayed, verified int
 	builds := map[string]bool{}
 	all, confirmed := map[Outcome]int{}, map[Outcome]int{}
 	for _, c := range cases {
-		r, ok := t[c.Name]
+		record, ok := latest[c.Name]
 		if !ok {
 			missing = append(missing, "`"+c.Name+"`")
 			continue
 		}
-		results, builds[r.Build] = append(results, r), true
+		r := record.Result
+		results = append(results, r)
+		builds[record.Build] = true
 		all[r.Outcome]++
 		if r.Replayed {
 			replayed++
@@ -137,7 +113,7 @@ func (r Result) row() string {
 		first += " (" + string(r.Grade) + ")"
 	}
 	detail := r.Detail
-	if r.Outcome == Decision { // the detail is the whole step, which repairs.json has
+	if r.Outcome == Decision { // the detail is the whole step, which the result's file has
 		detail = ""
 	}
 	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.Name, first, r.Confidence, r.Outcome, cell(detail))
@@ -145,14 +121,6 @@ func (r Result) row() string {
 
 // cell shortens text, at a space, to one short line of a table.
 func cell(text string) string {
-	const most = 130
-	text = strings.Join(strings.Fields(text), " ")
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most])
-		if space := strings.LastIndex(text, " "); space > 0 {
-			text = text[:space]
-		}
-		text += " …"
-	}
+	text = trial.Shorten(strings.Join(strings.Fields(text), " "), 130)
 	return strings.NewReplacer("|", `\|`, "`", "'").Replace(text)
 }

@@ -1,47 +1,49 @@
 package reports
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/lab/cluster"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // proxyDelay is what the proxy adds to a round trip.
 const proxyDelay = 150 * time.Millisecond
 
 // doctor runs ktriage with only a kubeconfig. It returns the text report, and leaves a capture in the work directory.
-func (r *Run) doctor(ctx context.Context, f Fault, result *Result) ([]byte, error) {
+func (g *Grader) doctor(ctx context.Context, f Fault, result *Result) ([]byte, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	if err := errors.Join(writeKubeconfig(ctx, r.lab, f.Proxy), os.RemoveAll(r.capture())); err != nil {
+	if err := errors.Join(writeKubeconfig(ctx, g.lab, f.Proxy), os.RemoveAll(g.capture())); err != nil {
 		return nil, err
 	}
-	cmd := r.lab.onWorkstation(ctx, "env", "KUBECONFIG=config", "timeout", "--kill-after=10", "300",
-		"./ktriage", "doctor", "--record", filepath.Base(r.capture()))
-	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	start := time.Now()
-	if err := cmd.Run(); cmd.ProcessState == nil || ctx.Err() != nil {
-		return nil, fmt.Errorf("run doctor: %w", errors.Join(err, ctx.Err()))
+	terminal := func(ctx context.Context, args ...string) *exec.Cmd {
+		return g.lab.onWorkstation(ctx, append([]string{"env", "KUBECONFIG=config"}, args...)...)
 	}
-	result.Exit, result.Seconds, result.Stderr = cmd.ProcessState.ExitCode(), time.Since(start).Seconds(), stderr.String()
-	if stdout.Len() == 0 { // the error is all that the operator gets
-		return stderr.Bytes(), nil
+	d, err := trial.Doctor(ctx, terminal, "./ktriage", "--record", filepath.Base(g.capture()))
+	if err != nil {
+		return nil, err
 	}
-	return stdout.Bytes(), nil
+	result.Exit = d.Exit
+	result.Seconds = d.Took.Seconds()
+	result.Stderr = d.Stderr
+	if len(d.Stdout) == 0 { // the error is all that the operator gets
+		return []byte(d.Stderr), nil
+	}
+	return d.Stdout, nil
 }
 
-func (r *Run) capture() string { return filepath.Join(r.lab.workDir(), "capture.tar.gz") }
+func (g *Grader) capture() string { return filepath.Join(g.lab.workDir(), "capture.tar.gz") }
 
 // writeKubeconfig writes the file "config". With proxy, it leads through a relay that lasts until ctx ends.
 func writeKubeconfig(ctx context.Context, l lab, proxy bool) error {

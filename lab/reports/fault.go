@@ -6,16 +6,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/ktriage/ktriage/lab/generate"
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // Kind is the complaint with which an operator would run ktriage.
@@ -59,40 +55,28 @@ type Fault struct {
 	digest string
 }
 
+// Identity implements [trial.Fault].
+func (f Fault) Identity() trial.Identity { return trial.Identity{ID: f.ID, Digest: f.digest} }
+
 // setup is the same for faults that can share a cluster.
 func (f Fault) setup() string { return fmt.Sprint(f.Cluster, f.Flags) }
 
 // neutralName names the fault's results without giving it away.
-func (f Fault) neutralName() string { return "report-" + generate.BuildID([]byte(f.ID)) }
+func (f Fault) neutralName() string { return "report-" + trial.Digest([]byte(f.ID)) }
 
 // ReadFaults reads a directory's files and groups them by cluster. It reports the mistakes of all files at once.
 func ReadFaults(dir string) ([]Fault, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	var faults []Fault
-	var errs []error
-	for _, entry := range entries {
-		id, isFault := strings.CutSuffix(entry.Name(), ".yaml")
-		if !isFault {
-			continue
-		}
-		data, err := os.ReadFile(filepath.Join(dir, entry.Name()))
-		f := Fault{ID: id, Wait: 45, digest: generate.BuildID(data)}
-		if err == nil {
-			err = yaml.UnmarshalStrict(data, &f)
-		}
-		if err = cmp.Or(err, f.validate()); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", entry.Name(), err))
-		}
-		faults = append(faults, f)
-	}
-	if len(faults) == 0 {
-		return nil, fmt.Errorf("%s has no .yaml file", dir)
-	}
+	faults, err := trial.ReadFaults(dir, parseFault)
 	slices.SortStableFunc(faults, func(a, b Fault) int { return cmp.Compare(a.setup(), b.setup()) })
-	return faults, errors.Join(errs...)
+	return faults, err
+}
+
+func parseFault(id trial.Identity, data []byte) (Fault, error) {
+	f := Fault{ID: id.ID, Wait: 45, digest: id.Digest}
+	if err := yaml.UnmarshalStrict(data, &f); err != nil {
+		return f, err
+	}
+	return f, f.validate()
 }
 
 func (f Fault) validate() error {
@@ -116,8 +100,8 @@ func (f Fault) validate() error {
 		}
 	}
 	for field, script := range map[string]string{"run": f.Run, "check": f.Check, "undo": f.Undo} {
-		if out, err := exec.Command("bash", "-nc", script).CombinedOutput(); err != nil { // it only parses
-			return fmt.Errorf("%s: %w: %s", field, err, out)
+		if err := trial.CheckSyntax(script); err != nil {
+			return fmt.Errorf("%s: %w", field, err)
 		}
 	}
 	return nil

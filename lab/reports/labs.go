@@ -2,7 +2,6 @@ package reports
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -16,6 +15,8 @@ import (
 	"github.com/ktriage/ktriage/lab/cluster"
 	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/matrix"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // A lab is a cluster in either of the two labs.
@@ -35,7 +36,8 @@ type lab interface {
 }
 
 type kubeadmLab struct {
-	dir, self string
+	site *trial.Site
+	self string
 	*kubeadm.Lab
 }
 
@@ -45,21 +47,18 @@ kubectl -n shop create deployment web --replicas=3 --image=` + kubeadm.WorkloadI
 kubectl -n shop patch deployment web -p '{"spec": {"template": {"spec": {"terminationGracePeriodSeconds": 1}}}}'
 kubectl -n shop expose deployment web --port=80`
 
-func (k *kubeadmLab) start(ctx context.Context, _ Fault, log io.Writer) (err error) {
-	if err := k.down(ctx); err != nil {
+func (k *kubeadmLab) start(ctx context.Context, _ Fault, _ io.Writer) (err error) {
+	if k.Lab, err = k.site.Up(ctx, kubeadm.Options{Nodes: 1}); err != nil {
 		return err
 	}
-	if k.Lab, err = kubeadm.Up(ctx, k.dir, kubeadm.Options{Nodes: 1}, log); err != nil {
-		return err
-	}
-	if err := copyFile(k.self, k.Shared("app/server"), 0o755); err != nil {
+	if err := trial.CopyFile(k.self, k.Shared("app/server"), 0o755); err != nil {
 		return err
 	}
 	return k.Workstation.Run(ctx, kubeadmWorkload+"\ninstall -D -m 600 .kube/config /shared/work/admin.conf")
 }
 
 func (k *kubeadmLab) health(ctx context.Context) error { return k.Probes(ctx, kubeadm.Fault{}).Err() }
-func (k *kubeadmLab) down(ctx context.Context) error   { return kubeadm.Down(ctx, k.dir) }
+func (k *kubeadmLab) down(ctx context.Context) error   { return k.site.Down(ctx) }
 func (k *kubeadmLab) workDir() string                  { return k.Shared("work") }
 func (k *kubeadmLab) inNetwork(do func() error) error  { return k.Workstation.InNetwork(do) }
 
@@ -96,7 +95,7 @@ func (p *processLab) start(ctx context.Context, f Fault, log io.Writer) (err err
 	if p.Lab, err = cluster.Up(ctx, o, []string{p.self, "supervise"}, log); err != nil {
 		return err
 	}
-	return copyFile(p.Options.Kubeconfig(), filepath.Join(p.workDir(), "admin.conf"), 0o600)
+	return trial.CopyFile(p.Options.Kubeconfig(), filepath.Join(p.workDir(), "admin.conf"), 0o600)
 }
 
 func (p *processLab) health(ctx context.Context) error { return p.Health(ctx) }
@@ -138,16 +137,4 @@ func dialFrom(l lab) func(context.Context, string, string) (net.Conn, error) {
 		})
 		return conn, err
 	}
-}
-
-func copyFile(from, to string, mode os.FileMode) error {
-	data, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	return writeFile(to, data, mode)
-}
-
-func writeFile(name string, data []byte, mode os.FileMode) error {
-	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, data, mode))
 }

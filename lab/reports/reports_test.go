@@ -14,6 +14,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 // fakeLab runs the scripts in a directory, with a kubectl that does nothing.
@@ -27,18 +29,38 @@ func (l *fakeLab) onNode(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-func fakeRun(t *testing.T, server string) *Run {
+// fakeGrader has a cluster that is fit for the faults that name none.
+func fakeGrader(t *testing.T, server string) *Grader {
 	l := &fakeLab{processLab{dir: t.TempDir()}}
 	for name, content := range map[string]string{
 		"tools.sh": string(tools), "kubectl": "#!/bin/sh\n", "ktriage": "#!/bin/sh\necho the report; touch $3; exit 1\n",
 		"admin.conf": `{"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
 			"clusters": [{"name": "c", "cluster": {"insecure-skip-tls-verify": true, "server": "` + server + `"}}]}`,
 	} {
-		if err := writeFile(filepath.Join(l.workDir(), name), []byte(content), 0o755); err != nil {
+		if err := trial.WriteFile(filepath.Join(l.workDir(), name), []byte(content), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return &Run{Dir: t.TempDir(), Ktriage: []byte("binary"), Log: io.Discard, lab: l}
+	site := &trial.Site{Dir: filepath.Join(t.TempDir(), "lab"), Log: io.Discard}
+	return &Grader{Dir: t.TempDir(), Build: trial.Build{ID: "binary"}, Site: site, lab: l, fit: Fault{}.setup()}
+}
+
+// try gives a fault to the grader, and returns whether it saved a result.
+func try(ctx context.Context, g *Grader, store *trial.Store[Result], f Fault) (saved bool, err error) {
+	save := func(build trial.Build, r Result) error {
+		saved = true
+		return store.Save(f.Identity(), build.ID, r)
+	}
+	err = g.Try(ctx, trial.Trial[Fault, Result]{Fault: f, Save: save})
+	return saved, err
+}
+
+func emptyStore(t *testing.T) *trial.Store[Result] {
+	store, err := trial.Open[Result](t.TempDir(), trial.EachBuild)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return store
 }
 
 func TestReadFaults(t *testing.T) {
@@ -55,7 +77,7 @@ func TestReadFaults(t *testing.T) {
 		strings.Replace(valid, "healthy", "controller", 1): "needs an answer",
 	} {
 		dir := t.TempDir()
-		if err := writeFile(filepath.Join(dir, "f.yaml"), []byte(text), 0o644); err != nil {
+		if err := trial.WriteFile(filepath.Join(dir, "f.yaml"), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := ReadFaults(dir); err == nil || !strings.Contains(err.Error(), want) {
@@ -65,21 +87,22 @@ func TestReadFaults(t *testing.T) {
 }
 
 func TestTry(t *testing.T) {
-	r := fakeRun(t, "https://127.0.0.1:1")
+	g := fakeGrader(t, "https://127.0.0.1:1")
+	store := emptyStore(t)
 	busy := Fault{ID: "busy", Kind: Healthy, Run: "background load touch busy", Check: "test -e busy", Undo: "rm busy"}
 	broken := Fault{ID: "broken", Kind: "pending", Run: "false; true", Check: "true"}
 	for _, f := range []Fault{busy, broken} {
-		if err := r.try(t.Context(), f); err != nil || r.fit != f.setup() {
-			t.Fatalf("%s: error %v, and the cluster is fit for %q", f.ID, err, r.fit)
+		if _, err := try(t.Context(), g, store, f); err != nil || g.fit != f.setup() {
+			t.Fatalf("%s: error %v, and the cluster is fit for %q", f.ID, err, g.fit)
 		}
 	}
-	saved, _ := filepath.Glob(filepath.Join(r.Dir, "reader/*"))
-	if text, _ := os.ReadFile(r.path("reader", busy, ".txt")); string(text) != "the report\n" || len(saved) != 1 {
+	saved, _ := filepath.Glob(filepath.Join(g.Dir, "reader/*"))
+	if text, _ := os.ReadFile(filepath.Join(g.Dir, "reader", busy.neutralName()+".txt")); string(text) != "the report\n" || len(saved) != 1 {
 		t.Errorf("the reader gets %q in %v", text, saved)
 	}
 	edited := busy
 	edited.digest = "other"
-	table := r.Table([]Fault{busy, broken, edited})
+	table := Table(store, g.Build, []Fault{busy, broken, edited})
 	for _, want := range []string{"| alarm | " + busy.neutralName() + " | 1 |", "| not reproduced |", "| not tried |"} {
 		if !strings.Contains(table, want) {
 			t.Errorf("no %q in\n%s", want, table)
@@ -88,15 +111,14 @@ func TestTry(t *testing.T) {
 }
 
 func TestInterruptStopsBackgroundAndSavesNothing(t *testing.T) {
-	r := fakeRun(t, "https://127.0.0.1:1")
+	g := fakeGrader(t, "https://127.0.0.1:1")
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
 	f := Fault{ID: "f", Run: `background load bash -c 'trap "touch stopped" TERM; sleep 60'; sleep 60`}
-	err := r.try(ctx, f)
-	if _, saved := r.load(f); err == nil || saved {
+	if saved, err := try(ctx, g, emptyStore(t), f); err == nil || saved {
 		t.Errorf("error %v, saved %t", err, saved)
 	}
-	if err := r.await(t.Context(), 10*time.Second, "the process to stop", "test -e stopped"); err != nil {
+	if err := g.await(t.Context(), 10*time.Second, "the process to stop", "test -e stopped"); err != nil {
 		t.Error(err)
 	}
 }
@@ -104,7 +126,7 @@ func TestInterruptStopsBackgroundAndSavesNothing(t *testing.T) {
 func TestProxyDelaysRequests(t *testing.T) {
 	server := httptest.NewTLSServer(http.NotFoundHandler())
 	defer server.Close()
-	l := fakeRun(t, server.URL).lab
+	l := fakeGrader(t, server.URL).lab
 	if err := writeKubeconfig(t.Context(), l, true); err != nil {
 		t.Fatal(err)
 	}

@@ -3,50 +3,45 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/build"
 	"github.com/ktriage/ktriage/lab/cluster"
-	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/matrix"
 	"github.com/ktriage/ktriage/lab/repair"
+
+	"github.com/ktriage/ktriage/lab/trial"
 )
 
 func repairsCommand(ctx context.Context, args []string) error {
-	run := repair.Run{Operator: repair.Operator{Log: os.Stdout}}
-	var match regexp.Regexp
+	var grader repair.Grader
 	flags := flag.NewFlagSet("repairs", flag.ContinueOnError)
-	flags.TextVar(&match, "run", regexp.MustCompile(""), "try only the faults that this `regexp` matches; those of the two labs are named LAB/FAULT")
+	var common trialFlags
+	common.add(flags, "the IDs of faults; those of the two labs are LAB/FAULT")
+	common.addAgain(flags)
 	flags.Func("live", "give the cases that this `regexp` matches a cluster even if their capture has no repair to run", func(s string) (err error) {
-		run.Live, err = regexp.Compile(s)
+		grader.Live, err = regexp.Compile(s)
 		return err
 	})
 	labs := flags.Int("labs", 2, "how many kubeadm clusters to use at once")
-	flags.StringVar(&run.Recordings, "recordings", "../internal/integration/testdata/recordings", "`directory` of the faults' captures")
-	flags.StringVar(&run.Captures, "captures", "", "save a capture of each fault in this `directory`")
-	flags.BoolVar(&run.Slow, "slow", false, "also inject the faults that need many minutes to show")
+	flags.StringVar(&grader.Recordings, "recordings", "../internal/integration/testdata/recordings", "`directory` of the faults' captures")
+	flags.StringVar(&grader.Captures, "captures", "", "save a capture of each fault in this `directory`")
+	flags.BoolVar(&grader.Slow, "slow", false, "also inject the faults that need many minutes to show")
 	wait := flags.Duration("wait", 0, "how long a cluster has to become healthy (default 3m, or 2m with -faults or -generated)")
-	during := flags.Duration("for", 0, "start no fault after this long")
-	state := flags.String("state", "repairs.json", "`file` with the results so far")
-	again := flags.Bool("again", false, "also try the cases that have a result from this binary")
+	state := flags.String("state", "", "`directory` with the results so far (default: repairs in that of -results)")
 	out := flags.String("o", "", "write the table to this Markdown `file`")
 	var first firstRepairs
 	first.addFlags(flags)
-	if err := flags.Parse(args); err != nil {
-		return fmt.Errorf("%w: %w", errUsage, err)
-	}
-	if flags.NArg() > 0 {
-		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
+	if err := parseFlags(flags, args); err != nil {
+		return err
 	}
 	if err := first.checkFlags(flags); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
@@ -54,113 +49,72 @@ func repairsCommand(ctx context.Context, args []string) error {
 	if *labs < 0 || *labs == 0 && !first.selected() {
 		return fmt.Errorf("%w: -labs must be at least 1", errUsage)
 	}
-	if *during > 0 {
-		run.Until = time.Now().Add(*during)
-	}
 	if first.selected() {
-		first.match, first.until, first.again, first.wait = &match, run.Until, *again, cmp.Or(*wait, 2*time.Minute)
-		return first.run(ctx, *labs, *out)
+		return first.run(ctx, common, cmp.Or(*wait, 2*time.Minute), *labs, *out)
 	}
-	run.Wait = cmp.Or(*wait, 3*time.Minute)
-	binary, err := os.ReadFile(os.Getenv(ktriageEnv))
+	grader.Operator.Wait = cmp.Or(*wait, 3*time.Minute)
+	store, err := trial.Open[repair.Result](cmp.Or(*state, filepath.Join(common.results, "repairs")), trial.LatestBuild)
+	if err != nil {
+		return err
+	}
+	return printedRepairs(ctx, grader, common.Selection, store, *labs, *out)
+}
+
+// printedRepairs tries the faults of the kubeadm lab, on that many labs at once, and then those of the process lab.
+func printedRepairs(ctx context.Context, grader repair.Grader, s trial.Selection, store *trial.Store[repair.Result], labs int, out string) error {
+	binary, err := trial.ReadBuild("ktriage=" + os.Getenv(ktriageEnv))
 	if err != nil {
 		return fmt.Errorf("%s does not name the ktriage to try: %w", ktriageEnv, err)
 	}
-	id := fmt.Sprintf("%.6x", sha256.Sum256(binary))
-	if run.Ktriage, err = filepath.Abs(os.Getenv(ktriageEnv)); err != nil {
+	if grader.Ktriage, err = filepath.Abs(os.Getenv(ktriageEnv)); err != nil {
 		return err
 	}
-	table, err := repair.Load(*state)
+	processes, err := processLab(ctx, grader.Ktriage)
 	if err != nil {
 		return err
 	}
+	all := slices.Concat(new(repair.KubeadmLab).Cases(), processes.Cases())
+	cases, err := selected(s, all)
+	if err != nil {
+		return err
+	}
+	graderOf := func(lab repair.Lab, log io.Writer) *repair.Grader {
+		g := grader
+		g.Lab = lab
+		g.Operator.Log = log
+		return &g
+	}
+	var onNodes []trial.Grader[repair.Case, repair.Result]
+	for _, site := range trial.NumberedSites(labs) {
+		onNodes = append(onNodes, graderOf(&repair.KubeadmLab{Site: site, Ktriage: grader.Ktriage}, site.Log))
+	}
+	run := trial.Run[repair.Case, repair.Result]{Selection: s, Store: store, Builds: []trial.Build{binary}, Log: os.Stdout}
+	errs := []error{run.All(ctx, onNodes...), run.All(ctx, graderOf(processes, os.Stdout))}
+	for _, c := range cases {
+		if result, ok := store.Get(c.Identity(), binary.ID); ok {
+			errs = append(errs, result.Err())
+		}
+	}
+	if out != "" {
+		errs = append(errs, writePage(out, repair.Markdown(store, all)))
+	}
+	return errors.Join(errs...)
+}
+
+func processLab(ctx context.Context, ktriage string) (*repair.ProcessLab, error) {
 	dir, err := matrixDir(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find own program: %w", err)
+		return nil, fmt.Errorf("find own program: %w", err)
 	}
-	nodes := new(repair.KubeadmLab) // only for the names of its cases
-	processes := &repair.ProcessLab{Config: matrix.Config{
-		Ktriage: run.Ktriage,
+	return &repair.ProcessLab{Config: matrix.Config{
+		Ktriage: ktriage,
 		Base:    cluster.Options{Dir: dir, Kubernetes: build.Prebuilt.Line()},
 		Up: func(ctx context.Context, o cluster.Options) (*cluster.Lab, error) {
 			return cluster.Up(ctx, o, []string{self, "supervise"}, os.Stderr)
 		},
-	}}
-	all := slices.Concat(nodes.Cases(), processes.Cases())
-	if !slices.ContainsFunc(all, func(c repair.Case) bool { return match.MatchString(c.Name) }) {
-		return errors.New("nothing to try: no fault matches")
-	}
-	var saving sync.Mutex
-	run.Save = func(r repair.Result) error {
-		saving.Lock()
-		defer saving.Unlock()
-		r.Build = id
-		table[r.Name] = r
-		return table.Save(*state)
-	}
-
-	var errs []error
-	todo := func(cases []repair.Case) []repair.Case {
-		return slices.DeleteFunc(cases, func(c repair.Case) bool {
-			if !match.MatchString(c.Name) {
-				return true
-			}
-			done := table[c.Name].Build == id && !*again
-			if done {
-				errs = append(errs, table[c.Name].Err())
-			}
-			return done
-		})
-	}
-	onNodes, onProcesses := todo(nodes.Cases()), todo(processes.Cases())
-	errs = append(errs, onKubeadm(ctx, run, onNodes, *labs), run.All(ctx, slices.Values(onProcesses)), processes.Down(ctx))
-	if *out != "" {
-		errs = append(errs, os.WriteFile(*out, []byte(table.Markdown(all)), 0o644))
-	}
-	return errors.Join(errs...)
-}
-
-// onKubeadm shares the cases among several labs. Each takes the next case when it is free.
-func onKubeadm(ctx context.Context, run repair.Run, cases []repair.Case, labs int) error {
-	queue := make(chan string, len(cases))
-	for _, c := range cases {
-		queue <- c.Name
-	}
-	close(queue)
-	errs := make([]error, labs)
-	var wg sync.WaitGroup
-	for i := range labs {
-		run := run
-		run.Log = labLog(i + 1)
-		lab := &repair.KubeadmLab{Dir: fmt.Sprint(kubeadm.DefaultDir(), "-", i+1), Ktriage: run.Ktriage, Progress: run.Log}
-		own := lab.Cases()
-		wg.Go(func() {
-			err := run.All(ctx, func(yield func(repair.Case) bool) {
-				for name := range queue {
-					if !yield(own[slices.IndexFunc(own, func(c repair.Case) bool { return c.Name == name })]) {
-						return
-					}
-				}
-			})
-			errs[i] = errors.Join(err, lab.Down(ctx))
-		})
-	}
-	wg.Wait()
-	return errors.Join(errs...)
-}
-
-// A labLog begins each line on standard output with the number of its lab and the time.
-type labLog int
-
-func (l labLog) Write(b []byte) (int, error) {
-	var text strings.Builder
-	for line := range strings.Lines(string(b)) {
-		fmt.Fprintf(&text, "[%d] %s %s", l, time.Now().Format(time.TimeOnly), line)
-	}
-	_, err := os.Stdout.WriteString(text.String())
-	return len(b), err
+	}}, nil
 }

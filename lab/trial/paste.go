@@ -1,0 +1,35 @@
+package trial
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+)
+
+// ManyAnswers is more than any command asks. ktriage fix may ask twice for each node.
+const ManyAnswers = 20
+
+// Pasted is a command that was run in a shell.
+type Pasted struct {
+	Machine string `json:"machine"`
+	Command string `json:"command"`
+	// Exit is -1 if the shell did not start, or was killed.
+	Exit    int    `json:"exit"`
+	Output  string `json:"output"`
+	Seconds int    `json:"seconds"`
+}
+
+// Paste runs a text in a shell, and answers that many questions with yes. The caller fills in the machine.
+func Paste(ctx context.Context, terminal Terminal, text string, answers int, log io.Writer) (Pasted, error) {
+	cmd := terminal(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", text)
+	if answers > 0 {
+		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", answers))
+	}
+	start := time.Now()
+	out, err := cmd.CombinedOutput()
+	seconds := SecondsSince(start)
+	fmt.Fprintf(log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
+	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
+}
