@@ -21,6 +21,8 @@ type Remedy struct {
 	Nodes        []string `json:"nodes"`
 	Decision     bool     `json:"decision"`
 	Placeholders []string `json:"placeholders"`
+	// GivesUp names the data or the guarantee that it costs.
+	GivesUp string `json:"givesUp"`
 	// Then says that it completes the step before it.
 	Then bool `json:"then"`
 }

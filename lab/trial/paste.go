@@ -21,6 +21,11 @@ type Pasted struct {
 	Seconds int    `json:"seconds"`
 }
 
+// Cell shows the command in a table.
+func (p Pasted) Cell() string {
+	return fmt.Sprintf("%s# %s (exit code %d)", p.Machine, Cell(p.Command), p.Exit)
+}
+
 // Paste runs a text in a shell, and answers that many questions with yes. The caller fills in the machine.
 func Paste(ctx context.Context, terminal Terminal, text string, answers int, log io.Writer) (Pasted, error) {
 	cmd := terminal(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", text)

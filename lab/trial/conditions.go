@@ -1,0 +1,176 @@
+package trial
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A Style is how a cluster was set up.
+type Style string
+
+// The styles.
+const (
+	DefaultCluster Style = "default"
+	// CustomisedCluster has manifests that an operator has worked on, and backup copies of them.
+	CustomisedCluster Style = "customised"
+	// HardenedCluster follows the CIS benchmark. The lab can build it only with one node.
+	HardenedCluster Style = "hardened"
+)
+
+// An Access is what the operator can reach.
+type Access string
+
+// The kinds of access.
+const (
+	KubeconfigAccess Access = "kubeconfig"
+	// SSHAccess is a kubeconfig, and a login with sudo on every node.
+	SSHAccess Access = "ssh"
+	// NodeAccess is root on the first node, and on no other.
+	NodeAccess Access = "node"
+)
+
+// A RecordAge says when doctor last saw the healthy cluster.
+type RecordAge string
+
+// The ages of the record.
+const (
+	NoRecord RecordAge = "none"
+	// FreshRecord follows every change but the fault.
+	FreshRecord RecordAge = "fresh"
+	// OutdatedRecord precedes a deliberate change, and any innocent one.
+	OutdatedRecord RecordAge = "outdated"
+)
+
+// An Innocent change is harmless, and comes a few minutes before the fault.
+type Innocent string
+
+// The innocent changes.
+const (
+	NoInnocent     Innocent = "none"
+	InnocentFlag   Innocent = "flag"
+	InnocentObject Innocent = "object"
+)
+
+// A Background is trouble that has nothing to do with the fault.
+type Background string
+
+// The backgrounds.
+const (
+	Quiet         Background = "quiet"
+	PendingPod    Background = "pending-pod"
+	RepairedFault Background = "repaired-fault"
+)
+
+// An Extent says how many objects or nodes a fault touches. The fault's scripts apply it.
+type Extent string
+
+// The extents.
+const (
+	One     Extent = "one"
+	Several Extent = "several"
+)
+
+// Conditions are the form in which an incident happens.
+type Conditions struct {
+	Nodes      int        `json:"nodes"`
+	Cluster    Style      `json:"cluster"`
+	AddOns     bool       `json:"addOns"`
+	Access     Access     `json:"access"`
+	Record     RecordAge  `json:"record"`
+	Innocent   Innocent   `json:"innocent"`
+	Background Background `json:"background"`
+	// Extent is empty for a fault that has only one form.
+	Extent Extent `json:"extent,omitempty"`
+}
+
+func (c Conditions) String() string {
+	text := fmt.Sprintf("nodes=%d cluster=%s addOns=%t access=%s record=%s innocent=%s background=%s extent=%s",
+		c.Nodes, c.Cluster, c.AddOns, c.Access, c.Record, c.Innocent, c.Background, c.Extent)
+	return strings.TrimSuffix(text, " extent=")
+}
+
+// Choices are the conditions that make sense for a fault. An empty list allows every value.
+type Choices struct {
+	Nodes      []int        `json:"nodes"`
+	Cluster    []Style      `json:"cluster"`
+	AddOns     []bool       `json:"addOns"`
+	Access     []Access     `json:"access"`
+	Record     []RecordAge  `json:"record"`
+	Innocent   []Innocent   `json:"innocent"`
+	Background []Background `json:"background"`
+	Extent     []Extent     `json:"extent"`
+}
+
+func allChoices() Choices {
+	return Choices{
+		Nodes:      []int{1, 3},
+		Cluster:    []Style{DefaultCluster, CustomisedCluster, HardenedCluster},
+		AddOns:     []bool{false, true},
+		Access:     []Access{KubeconfigAccess, SSHAccess, NodeAccess},
+		Record:     []RecordAge{NoRecord, FreshRecord, OutdatedRecord},
+		Innocent:   []Innocent{NoInnocent, InnocentFlag, InnocentObject},
+		Background: []Background{Quiet, PendingPod, RepairedFault},
+		Extent:     []Extent{One, Several},
+	}
+}
+
+// Validate rejects unknown values, and choices that leave no cluster.
+func (c Choices) Validate() error {
+	all := allChoices()
+	err := errors.Join(
+		checkValues("nodes", c.Nodes, all.Nodes),
+		checkValues("cluster", c.Cluster, all.Cluster),
+		checkValues("access", c.Access, all.Access),
+		checkValues("record", c.Record, all.Record),
+		checkValues("innocent", c.Innocent, all.Innocent),
+		checkValues("background", c.Background, all.Background),
+		checkValues("extent", c.Extent, all.Extent))
+	if err == nil && len(c.sizes()) == 0 {
+		return errors.New("a hardened cluster has one node")
+	}
+	return err
+}
+
+func checkValues[T comparable](field string, values, known []T) error {
+	for _, value := range values {
+		if !slices.Contains(known, value) {
+			return fmt.Errorf("%s has the value %v, and must be among %v", field, value, known)
+		}
+	}
+	return nil
+}
+
+// Draw returns the conditions of a fault with valid choices. They depend only on these, the seed and the fault's ID.
+func (c Choices) Draw(seed Seed, id string) Conditions {
+	all := allChoices()
+	nodes := Pick(seed, id+" nodes", c.sizes())
+	return Conditions{
+		Nodes:      nodes,
+		Cluster:    Pick(seed, id+" cluster", c.styles(nodes)),
+		AddOns:     Pick(seed, id+" add-ons", allowed(c.AddOns, all.AddOns)),
+		Access:     Pick(seed, id+" access", allowed(c.Access, all.Access)),
+		Record:     Pick(seed, id+" record", allowed(c.Record, all.Record)),
+		Innocent:   Pick(seed, id+" innocent", allowed(c.Innocent, all.Innocent)),
+		Background: Pick(seed, id+" background", allowed(c.Background, all.Background)),
+		Extent:     Pick(seed, id+" extent", allowed(c.Extent, all.Extent)),
+	}
+}
+
+// sizes lists the allowed numbers of nodes with which an allowed style can be built.
+func (c Choices) sizes() []int {
+	return slices.DeleteFunc(allowed(c.Nodes, allChoices().Nodes), func(nodes int) bool { return len(c.styles(nodes)) == 0 })
+}
+
+func (c Choices) styles(nodes int) []Style {
+	return slices.DeleteFunc(allowed(c.Cluster, allChoices().Cluster), func(s Style) bool { return s == HardenedCluster && nodes > 1 })
+}
+
+// allowed keeps the order of all, so that the order in a fault's file does not change the draw.
+func allowed[T comparable](chosen, all []T) []T {
+	if len(chosen) == 0 {
+		return all
+	}
+	return slices.DeleteFunc(all, func(value T) bool { return !slices.Contains(chosen, value) })
+}

@@ -1,0 +1,65 @@
+package trial
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestInvalidChoices(t *testing.T) {
+	for want, choices := range map[string]Choices{
+		"nodes has the value 2":           {Nodes: []int{2}},
+		"access has the value root":       {Access: []Access{SSHAccess, "root"}},
+		"a hardened cluster has one node": {Nodes: []int{3}, Cluster: []Style{HardenedCluster}},
+	} {
+		if err := choices.Validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+// Committed results name their seed, so a draw must not change.
+func TestTheDrawIsFixed(t *testing.T) {
+	const want = "nodes=1 cluster=customised addOns=false access=node record=fresh innocent=object background=quiet extent=one"
+	if got := (Choices{}).Draw(1, "fault").String(); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestEveryValueIsDrawn(t *testing.T) {
+	for name, draw := range map[string]func(int) Conditions{
+		"seeds":  func(i int) Conditions { return Choices{}.Draw(Seed(i), "fault") },
+		"faults": func(i int) Conditions { return Choices{}.Draw(1, fmt.Sprint(i)) },
+	} {
+		values := map[string]bool{}
+		for i := range 100 {
+			c := draw(i)
+			if c.Cluster == HardenedCluster && c.Nodes != 1 {
+				t.Errorf("the lab cannot build %s", c)
+			}
+			for value := range strings.FieldsSeq(c.String()) {
+				values[value] = true
+			}
+		}
+		if want := 2 + 3 + 2 + 3 + 3 + 3 + 3 + 2; len(values) != want {
+			t.Errorf("100 %s give %v, want %d values", name, values, want)
+		}
+	}
+}
+
+func TestARestrictionChangesOnlyItsCondition(t *testing.T) {
+	for seed := range Seed(50) {
+		got := Choices{Access: []Access{NodeAccess, SSHAccess}}.Draw(seed, "fault")
+		if reordered := (Choices{Access: []Access{SSHAccess, NodeAccess}}).Draw(seed, "fault"); got != reordered {
+			t.Errorf("seed %d: the order of the values changes %s to %s", seed, got, reordered)
+		}
+		want := Choices{}.Draw(seed, "fault")
+		want.Access = got.Access
+		if got != want || got.Access == KubeconfigAccess {
+			t.Errorf("seed %d: got %s, want %s with SSH or a node", seed, got, want)
+		}
+		if c := (Choices{Cluster: []Style{HardenedCluster}}).Draw(seed, "fault"); c.Nodes != 1 {
+			t.Errorf("seed %d: got %s", seed, c)
+		}
+	}
+}
