@@ -33,7 +33,7 @@ const (
 // apply makes the change, and returns once whatever has to read it has been stopped.
 func (b *Bench) apply(ctx context.Context, c Change) error {
 	if c.fault != nil {
-		return b.runFaultScripts(ctx, c.fault.Run, false)
+		return b.shell(c.fault).run(ctx, c.fault.Run)
 	}
 	for _, e := range c.Objects {
 		if err := b.setObject(ctx, e, e.After); err != nil {
@@ -228,17 +228,17 @@ func (b *Bench) undo(ctx context.Context, c Change, t Trial) error {
 	if all {
 		restarted = b.prober.programs
 	}
-	b.settle(ctx, since, healthLimit, nodes, append(slices.Clone(restarted), kubelet))
-	return b.awaitHealth(ctx, probeAll)
+	b.prober.settle(ctx, since, healthLimit, nodes, append(slices.Clone(restarted), kubelet))
+	return b.prober.awaitHealth(ctx, probeAll)
 }
 
 // settle waits until the restarts are over and the reading probes pass. It returns their last findings.
-func (b *Bench) settle(ctx context.Context, since time.Time, limit time.Duration, nodes, restarted []string) findings {
+func (p *prober) settle(ctx context.Context, since time.Time, limit time.Duration, nodes, restarted []string) findings {
 	for end := time.Now().Add(limit); ; {
-		waiting := b.prober.caughtUp(ctx, since, nodes, restarted)
+		waiting := p.caughtUp(ctx, since, nodes, restarted)
 		last := !time.Now().Before(end) || ctx.Err() != nil
 		if waiting == nil || last {
-			if found := b.prober.look(ctx); last || !found.verdict().Breaking() {
+			if found := p.look(ctx); last || !found.verdict().Breaking() {
 				return found
 			}
 		}
@@ -247,16 +247,16 @@ func (b *Bench) settle(ctx context.Context, since time.Time, limit time.Duration
 }
 
 // awaitHealth repeats the probes until they pass: all of them, or those that only read.
-func (b *Bench) awaitHealth(ctx context.Context, all bool) error {
-	probe := b.prober.look
+func (p *prober) awaitHealth(ctx context.Context, all bool) error {
+	probe := p.look
 	if all {
-		probe = b.prober.exercise
+		probe = p.exercise
 	}
 	var last error
 	return repeat(ctx, healthLimit, func() error {
 		v := probe(ctx).verdict()
 		if !v.Breaking() {
-			return b.prober.sweep(ctx)
+			return p.sweep(ctx)
 		}
 		if last == nil || ctx.Err() == nil {
 			last = fmt.Errorf("the cluster is not healthy: %v", v.Failures)

@@ -66,7 +66,7 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 		b.inventory.Nodes = append(b.inventory.Nodes, n)
 	}
 	var err error
-	if b.prober, err = newProber(ctx, b.lab, b.inventory.Nodes[0]); err != nil {
+	if b.prober, err = newProber(ctx, b.lab); err != nil {
 		return nil, fmt.Errorf("create the workload: %w", err)
 	}
 	if err := b.inventory.readObjects(ctx, b.prober.root); err != nil {
@@ -77,7 +77,7 @@ func (b *Bench) Ready(ctx context.Context) ([]Change, error) {
 			return nil, fmt.Errorf("add chronic trouble: %w", err)
 		}
 	}
-	if err := b.awaitHealth(ctx, true); err != nil {
+	if err := b.prober.awaitHealth(ctx, true); err != nil {
 		return nil, err
 	}
 	if err := b.installBuilds(ctx); err != nil {

@@ -88,7 +88,7 @@ func (b *Bench) tryEdit(ctx context.Context, c Change, j job) error {
 
 // probeAfterEdit also reports whether a probe failed only at first.
 func (b *Bench) probeAfterEdit(ctx context.Context, outcome Outcome) (v Verdict, transient bool) {
-	found := b.settle(ctx, time.Now().Add(-renewDeadline), editSettleLimit, nil, nil)
+	found := b.prober.settle(ctx, time.Now().Add(-renewDeadline), editSettleLimit, nil, nil)
 	if outcome != Refused && !found.verdict().Breaking() {
 		found = b.prober.exercise(ctx)
 	}

@@ -44,11 +44,13 @@ type prober struct {
 	bare *barePod
 }
 
-func newProber(ctx context.Context, lab *kubeadm.Lab, first Node) (*prober, error) {
-	p := &prober{lab: lab}
-	for _, pod := range first.Pods {
-		p.programs = append(p.programs, pod.program())
+func newProber(ctx context.Context, lab *kubeadm.Lab) (*prober, error) {
+	p := &prober{lab: lab, programs: lab.Options.Layout.StaticPods()}
+	files, err := readFiles(ctx, lab.Nodes[0], []string{adminConfig, superAdminConfig})
+	if err != nil {
+		return nil, err
 	}
+	first := Node{Name: lab.Nodes[0].Name, Files: files}
 	rootConfig := superAdminConfig
 	if _, exists := first.Files[rootConfig]; !exists {
 		rootConfig = adminConfig
@@ -72,8 +74,12 @@ func newProber(ctx context.Context, lab *kubeadm.Lab, first Node) (*prober, erro
 // install creates the standing workload.
 func (p *prober) install(ctx context.Context) error {
 	meta := metav1.ObjectMeta{Name: web, Labels: map[string]string{"app": web}}
+	shop := metav1.ObjectMeta{Name: namespace}
+	if p.lab.Options.Production { // its default level would refuse the workload
+		shop.Labels = map[string]string{podSecurityLabel: "baseline"}
+	}
 	err := errors.Join(
-		create(ctx, p.root.CoreV1().Namespaces(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}),
+		create(ctx, p.root.CoreV1().Namespaces(), &corev1.Namespace{ObjectMeta: shop}),
 		create(ctx, p.root.CoreV1().Services(namespace), webService(meta)),
 		create(ctx, p.root.AppsV1().DaemonSets(namespace), &appsv1.DaemonSet{ObjectMeta: meta, Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: meta.Labels},
@@ -120,6 +126,13 @@ func cartDeployment() *appsv1.Deployment {
 // redeploy deletes the pod of the standing Deployment.
 func (p *prober) redeploy(ctx context.Context) error {
 	return p.root.CoreV1().Pods(namespace).DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app=" + cart})
+}
+
+// tryRedeploy does not insist, because the fault may have stopped the API server.
+func (p *prober) tryRedeploy(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, attemptLimit)
+	defer cancel()
+	_ = p.redeploy(ctx)
 }
 
 // rollOut gives the standing Deployment a new ReplicaSet.

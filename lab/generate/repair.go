@@ -227,13 +227,13 @@ const (
 )
 
 // awaitRestarts waits until the reading probes pass, or a restart can no longer explain their failure.
-func (b *Bench) awaitRestarts(ctx context.Context, c Change, changed time.Time) findings {
-	found := b.settle(ctx, changed, addOnRestartLimit-time.Since(changed), c.Nodes, c.Restart)
+func (p *prober) awaitRestarts(ctx context.Context, c Change, changed time.Time) findings {
+	found := p.settle(ctx, changed, addOnRestartLimit-time.Since(changed), c.Nodes, c.Restart)
 	controlPlaneRuns := found[stepSomeInstance].passed && found[stepEveryInstance].err == nil
-	if controlPlaneRuns && b.prober.caughtUp(ctx, changed, c.Nodes, c.Restart) == nil {
+	if controlPlaneRuns && p.caughtUp(ctx, changed, c.Nodes, c.Restart) == nil {
 		return found
 	}
-	return b.settle(ctx, changed, restartLimit-time.Since(changed), c.Nodes, c.Restart)
+	return p.settle(ctx, changed, restartLimit-time.Since(changed), c.Nodes, c.Restart)
 }
 
 // awaitFault runs doctor between two rounds of the probes, until both fail alike or the change has proved harmless.
@@ -241,11 +241,9 @@ func (b *Bench) awaitRestarts(ctx context.Context, c Change, changed time.Time) 
 func (b *Bench) awaitFault(ctx context.Context, c Change, w *watch, open []*attempt) (findings, measurement, error) {
 	changed := time.Now()
 	for {
-		found := b.awaitRestarts(ctx, c, changed)
+		found := b.prober.awaitRestarts(ctx, c, changed)
 		if c.Kind == Scripted {
-			limited, cancel := context.WithTimeout(ctx, attemptLimit)
-			_ = b.prober.redeploy(limited) // the fault may have stopped the API server
-			cancel()
+			b.prober.tryRedeploy(ctx)
 		}
 		last := measurement{found: found}
 		var err error
@@ -312,7 +310,7 @@ func (b *Bench) awaitEffect(ctx context.Context, w *watch, before measurement, s
 	}
 	for previous := Unchanged; ; {
 		if left := wait - time.Since(pasted); left > 0 {
-			b.settle(ctx, pasted, left, nil, nil)
+			b.prober.settle(ctx, pasted, left, nil, nil)
 		}
 		after, err := w.measure(ctx)
 		if err != nil {

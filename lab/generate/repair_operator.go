@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
@@ -45,21 +46,29 @@ func (b *Bench) accessFlags() []string {
 	return nil
 }
 
-// record gives an attempt a new record of the healthy cluster. doctor records nothing while it still sees a function fail.
+// record gives an attempt a new record of the healthy cluster.
 func (b *Bench) record(ctx context.Context, a *attempt) error {
 	if err := errors.Join(os.RemoveAll(b.lab.Shared(b.stateDir(a))), b.use(a.build)); err != nil {
 		return err
 	}
-	return repeat(ctx, healthLimit, func() error {
-		d, err := trial.Doctor(ctx, b.operator(a, b.seat()), "ktriage", append(b.accessFlags(), "-o", "json")...)
-		if err != nil {
+	_, err := awaitRecord(ctx, b.lab.Shared(b.stateDir(a)), func() (trial.Diagnosis, error) {
+		return trial.Doctor(ctx, b.operator(a, b.seat()), "ktriage", append(b.accessFlags(), "-o", "json")...)
+	})
+	return err
+}
+
+// awaitRecord repeats doctor until it has a record in stateHome. It records nothing while it still sees a function fail.
+func awaitRecord(ctx context.Context, stateHome string, doctor func() (trial.Diagnosis, error)) (d trial.Diagnosis, err error) {
+	err = repeat(ctx, healthLimit, func() (err error) {
+		if d, err = doctor(); err != nil {
 			return err
 		}
-		if records, _ := os.ReadDir(b.lab.Shared(b.stateDir(a) + "/ktriage/healthy")); len(records) > 0 {
-			return nil
+		if records, _ := os.ReadDir(filepath.Join(stateHome, "ktriage/healthy")); len(records) == 0 {
+			return fmt.Errorf("doctor does not record the healthy cluster: %s", ParseAnswer(d.Stdout, d.Exit).Headline())
 		}
-		return fmt.Errorf("%s does not record the healthy cluster: %s", b.subjects[a.build].Name, ParseAnswer(d.Stdout, d.Exit).Headline())
+		return nil
 	})
+	return d, err
 }
 
 // diagnose runs doctor for each attempt. The builds take turns, because --ssh uses the ktriage of the nodes.

@@ -11,8 +11,6 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/ktriage/ktriage/lab/repair"
 )
 
 // configurationPaths are the files that the lab puts back after a repair. A backup or a recent modification time that one
@@ -37,7 +35,7 @@ func (b *Bench) prepare(ctx context.Context, attempts []*attempt) (*watch, error
 	if err := b.prober.ensureBarePod(ctx); err != nil {
 		return nil, fmt.Errorf("start the bare pod: %w", err)
 	}
-	objects, err := repair.TakeInventory(ctx, workstation{b.lab})
+	w, err := b.prober.newWatch(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -49,14 +47,16 @@ func (b *Bench) prepare(ctx context.Context, attempts []*attempt) (*watch, error
 			return nil, err
 		}
 	}
-	return &watch{prober: b.prober, objects: objects}, nil
+	return w, nil
 }
 
 // reset undoes a change and its repair. After an error, the cluster is not fit for another trial.
 func (b *Bench) reset(ctx context.Context, c Change, broken Verdict) error {
 	c.repaired, c.Nodes, c.Files, c.Restart = true, slices.Clone(c.Nodes), slices.Clone(c.Files), slices.Clone(c.Restart)
 	if c.fault != nil {
-		if err := b.runFaultScripts(ctx, c.fault.Undo, true); err != nil { // the repair may have done its work
+		shell := b.shell(c.fault)
+		shell.keepGoing = true
+		if err := shell.run(ctx, c.fault.Undo); err != nil { // the repair may have done its work
 			fmt.Fprintf(b.Log, "  undo: %v\n", err)
 		}
 		if broken.Failures[stepAddOns] != "" { // new pods have no back-off

@@ -119,7 +119,7 @@ func (r Repair) summary() string {
 		parts[0] = fmt.Sprintf("**%s** after %d s (status %s)", r.Effect, r.Seconds, r.Status)
 	}
 	for _, p := range r.Pasted {
-		parts = append(parts, fmt.Sprintf("%s# %s (exit code %d)", p.Machine, trial.Cell(p.Command), p.Exit))
+		parts = append(parts, p.Cell())
 	}
 	if r.Deliberate != "" {
 		parts = append(parts, "the deliberate change is "+string(r.Deliberate))

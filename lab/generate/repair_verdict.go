@@ -48,6 +48,12 @@ type watch struct {
 	last measurement
 }
 
+// newWatch notes the objects of the healthy cluster.
+func (p *prober) newWatch(ctx context.Context) (*watch, error) {
+	objects, err := repair.TakeInventory(ctx, workstation{p.lab})
+	return &watch{prober: p, objects: objects}, err
+}
+
 const stepObjects = "list of objects"
 
 func (w *watch) measure(ctx context.Context) (measurement, error) {

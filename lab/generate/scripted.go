@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/trial"
 )
 
@@ -28,6 +29,7 @@ type Fault struct {
 	Run        []FaultScript `json:"run"`
 	Undo       []FaultScript `json:"undo"`
 	Deliberate
+	IncidentRules
 
 	digest string
 }
@@ -72,16 +74,20 @@ func (f Fault) validate() error {
 	case f.Repairable == nil:
 		return errors.New("repairable must be true or false")
 	case f.isSequence():
-		return f.validateSequence()
+		return errors.Join(f.validateSequence(), f.validateIncidentRules())
 	}
-	return errors.Join(f.validateScripts("run", f.Run), f.validateScripts("undo", f.Undo))
+	errs := []error{f.validateScripts("run", f.Run), f.validateIncidentRules()}
+	if f.Conditions == nil || len(f.Undo) > 0 { // an incident gets a new cluster, so its file needs no undo
+		errs = append(errs, f.validateScripts("undo", f.Undo))
+	}
+	return errors.Join(errs...)
 }
 
 func (f Fault) validateScripts(field string, scripts []FaultScript) error {
 	if len(scripts) == 0 {
 		return fmt.Errorf("%s has no script", field)
 	}
-	machines := slices.Concat([]string{"cp-1", "cp-2", "cp-3"}[:f.Nodes], []string{eachNode, "workstation"})
+	machines := slices.Concat([]string{"cp-1", "cp-2", "cp-3"}[:f.fewestNodes()], []string{eachNode, "workstation"})
 	for i, s := range scripts {
 		if !slices.Contains(machines, s.Node) {
 			return fmt.Errorf("item %d of %s: node must be one of %s", i+1, field, strings.Join(machines, ", "))
@@ -108,25 +114,37 @@ func (p *Plan) scriptedChanges() []Change {
 	return changes
 }
 
-// runFaultScripts runs the scripts one after another. A failed command ends them all, unless keepGoing is set.
-func (b *Bench) runFaultScripts(ctx context.Context, scripts []FaultScript, keepGoing bool) error {
+// A faultShell runs the scripts of a fault's file.
+type faultShell struct {
+	lab    *kubeadm.Lab
+	extent trial.Extent
+	// keepGoing continues after a failed command, which otherwise ends all scripts.
+	keepGoing bool
+}
+
+func (b *Bench) shell(f *Fault) faultShell { return faultShell{lab: b.lab, extent: f.firstExtent()} }
+
+// run runs the scripts one after another.
+func (sh faultShell) run(ctx context.Context, scripts []FaultScript) error {
 	option := "-e"
-	if keepGoing {
+	if sh.keepGoing {
 		option = "+e"
 	}
+	extent := extentVariable + "=" + string(sh.extent)
 	var errs []error
 	for _, s := range scripts {
-		for _, m := range append(slices.Clone(b.lab.Nodes), b.lab.Workstation) {
-			if runsHere := s.Node == m.Name || s.Node == eachNode && m != b.lab.Workstation; !runsHere {
+		for _, m := range append(slices.Clone(sh.lab.Nodes), sh.lab.Workstation) {
+			isNode := m != sh.lab.Workstation
+			if runsHere := s.Node == m.Name || (s.Node == eachNode && isNode); !runsHere {
 				continue
 			}
-			cmd := m.Command(ctx, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
+			cmd := m.Command(ctx, "env", extent, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
 			cmd.Stdin = strings.NewReader("{\n" + s.Script + "\n} </dev/null")
 			// A process that the script leaves in the background keeps its output open.
 			if out, err := cmd.CombinedOutput(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 				errs = append(errs, fmt.Errorf("the script on %s: %w: %s", m.Name, err, out))
 			}
-			if len(errs) > 0 && !keepGoing {
+			if len(errs) > 0 && !sh.keepGoing {
 				return errs[0]
 			}
 		}

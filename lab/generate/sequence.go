@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
@@ -86,7 +87,7 @@ func (b *Bench) runSequence(ctx context.Context, c Change, a *attempt) (Verdict,
 	if err := b.record(ctx, a); err != nil {
 		return Verdict{}, err
 	}
-	if err := b.makeDeliberateChange(ctx, c.fault.Deliberate); err != nil {
+	if err := c.fault.Deliberate.make(ctx, b.shell(c.fault), b.prober, b.Log); err != nil {
 		return Verdict{}, fmt.Errorf("the deliberate change: %w", err)
 	}
 	w, err := b.prepare(ctx, nil)
@@ -105,7 +106,7 @@ func (b *Bench) runSequence(ctx context.Context, c Change, a *attempt) (Verdict,
 	if len(a.lines) == 0 {
 		a.result.Effect = Unchanged
 	}
-	isKept := func() bool { return b.runFaultScripts(ctx, c.fault.Kept, false) == nil }
+	isKept := func() bool { return b.shell(c.fault).run(ctx, c.fault.Kept) == nil }
 	keptBefore := isKept()
 	effect, err := b.repairOnce(ctx, w, before, []*attempt{a})
 	a.result.Deliberate = survivalOf(keptBefore, isKept(), effect)
@@ -124,18 +125,19 @@ func (b *Bench) takeCluster(ctx context.Context, kubernetes string) error {
 	return err
 }
 
-func (b *Bench) makeDeliberateChange(ctx context.Context, d Deliberate) error {
-	fmt.Fprintln(b.Log, "  making the deliberate change")
+// make returns once the cluster works with the change.
+func (d Deliberate) make(ctx context.Context, shell faultShell, p *prober, log io.Writer) error {
+	fmt.Fprintln(log, "  making the deliberate change")
 	if d.UpgradeFrom != "" {
-		if err := b.lab.Upgrade(ctx, "", b.Log); err != nil {
+		if err := p.lab.Upgrade(ctx, "", log); err != nil {
 			return err
 		}
 	}
-	if err := b.runFaultScripts(ctx, d.Change, false); err != nil {
+	if err := shell.run(ctx, d.Change); err != nil {
 		return err
 	}
-	if err := b.awaitHealth(ctx, true); err != nil {
+	if err := p.awaitHealth(ctx, true); err != nil {
 		return err
 	}
-	return b.runFaultScripts(ctx, d.Kept, false)
+	return shell.run(ctx, d.Kept)
 }

@@ -87,7 +87,7 @@ func (b *Bench) observe(ctx context.Context, c Change, start time.Time) ([]Trial
 		wg.Wait()
 	}
 
-	found := b.settle(ctx, time.Now(), time.Until(start.Add(diagnoseAfter-attemptLimit)), c.Nodes, c.Restart)
+	found := b.prober.settle(ctx, time.Now(), time.Until(start.Add(diagnoseAfter-attemptLimit)), c.Nodes, c.Restart)
 	if found.verdict().Breaking() {
 		askAll(max(diagnoseAfter, b.Idle), Plain, Remote)
 		for _, t := range trials {

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/lab/matrix"
 )
 
-const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal [-keep] | matrix [OPTION...] | repairs [OPTION...] | reports [OPTION...] | generate [OPTION...] | slow [OPTION...] | demo FILE | down
+const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fault [NAME] | heal [-keep] | matrix [OPTION...] | repairs [OPTION...] | incidents [OPTION...] | reports [OPTION...] | generate [OPTION...] | slow [OPTION...] | demo FILE | down
 
   build   build the programs of the control plane, once (-kubernetes 1.34: a prebuilt line; -etcd: only etcd)
   up      start a lab and wait until it is healthy (up -h lists its options)
@@ -22,6 +22,7 @@ const usage = `usage: lab build [OPTION...] | up [OPTION...] | status | env | fa
   heal    undo the fault and wait until the lab is healthy (-keep: keep its logs and restart counts)
   matrix  try ktriage on all faults, each on a lab that is fit (matrix -h lists its options)
   repairs run the repairs that ktriage prints for the faults of both labs, or for scripted or generated ones (repairs -h lists its options)
+  incidents follow the reports of scripted faults under seeded conditions, and grade how each incident ends (incidents -h lists its options)
   reports save what ktriage says about scripted faults with only a kubeconfig, for a reader to grade (reports -h lists its options)
   generate grade ktriage on seeded changes to kubeadm clusters (generate -h lists its options)
   slow     grade ktriage on seeded slow faults in a running kubeadm cluster of three nodes (slow -h lists its options)
@@ -54,7 +55,7 @@ func run(ctx context.Context, args []string) error {
 		"build": buildCommand, "up": up, "status": status, "env": env,
 		"fault": fault, "heal": heal, "matrix": matrixCommand, "demo": demo, "down": down, "supervise": supervise,
 		"kubeadm": kubeadmCommand, "repairs": repairsCommand, "generate": generateCommand, "slow": slowCommand, "postmortems": postmortemsCommand,
-		"reports": reportsCommand,
+		"reports": reportsCommand, "incidents": incidentsCommand,
 	}
 	command, ok := commands[args[0]]
 	if !ok {

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/lab/generate"
+	"github.com/ktriage/ktriage/lab/trial"
+)
+
+func incidentsCommand(ctx context.Context, args []string) error {
+	grader := generate.IncidentGrader{Age: generate.ChangeAge}
+	flags := flag.NewFlagSet("incidents", flag.ContinueOnError)
+	var common trialFlags
+	common.add(flags, "the IDs of faults")
+	common.addAgain(flags)
+	var binaries binaries
+	binaries.add(flags, "grade this binary")
+	dir := flags.String("faults", "", "`directory` of the scripted faults")
+	flags.Uint64Var((*uint64)(&grader.Seed), "seed", 1, "fixes each fault's conditions")
+	flags.IntVar(&grader.Rounds, "rounds", 5, "the most repairs to paste in one trial")
+	flags.DurationVar(&grader.Wait, "wait", 2*time.Minute, "how long a cluster has to become healthy after each repair")
+	nodes := flags.Int("nodes", 0, "only the faults for which the seed draws this many nodes: 1 or 3")
+	labs := flags.Int("labs", 2, "how many one-node clusters to use at once; 0 only writes the page")
+	list := flags.Bool("list", false, "check the files and list their conditions, without a cluster")
+	out := flags.String("o", "", "write the page to this Markdown `file`")
+	if err := parseFlags(flags, args); err != nil {
+		return err
+	}
+	switch {
+	case *dir == "":
+		return fmt.Errorf("%w: incidents needs -faults DIR", errUsage)
+	case grader.Rounds < 1:
+		return fmt.Errorf("%w: -rounds must be at least 1", errUsage)
+	case *labs < 0 || grader.Wait < 0:
+		return fmt.Errorf("%w: -labs and -wait cannot be negative", errUsage)
+	case !slices.Contains([]int{0, 1, 3}, *nodes):
+		return fmt.Errorf("%w: -nodes must be 1 or 3", errUsage)
+	}
+	all, err := generate.ReadFaults(*dir)
+	if err != nil {
+		return err
+	}
+	grader.List = all
+	if *nodes != 0 {
+		grader.List = withNodes(all, grader.Seed, *nodes)
+	}
+	if grader.List, err = selected(common.Selection, grader.List); err != nil {
+		return err
+	}
+	if *list {
+		for _, f := range grader.List {
+			fmt.Printf("%s\t%s\t%s\n", f.ID, f.Draw(grader.Seed), f.Title)
+		}
+		return nil
+	}
+	builds, err := binaries.read()
+	if err != nil {
+		return err
+	}
+	suite, err := suiteName(*dir)
+	if err != nil {
+		return err
+	}
+	results := filepath.Join(common.results, "incidents", fmt.Sprintf("%s-seed-%d", suite, grader.Seed))
+	if grader.Store, err = trial.Open[trial.Outcome](results, trial.EachBuild); err != nil {
+		return err
+	}
+	err = playIncidents(ctx, grader, common.Selection, builds, *labs)
+	return errors.Join(err, wrongGrades(grader, builds), writePage(*out, trial.IncidentPage(grader.Store, grader.Seed, builds, all)))
+}
+
+// playIncidents plays those on one node first, and then those on three.
+func playIncidents(ctx context.Context, grader generate.IncidentGrader, s trial.Selection, builds []trial.Build, labs int) error {
+	run := trial.Run[generate.Fault, trial.Outcome]{Selection: s, Store: grader.Store, Builds: builds, Retry: trial.Outcome.LacksGrade, Log: os.Stdout}
+	var errs []error
+	for _, nodes := range []int{1, 3} {
+		var graders []trial.Grader[generate.Fault, trial.Outcome]
+		for _, site := range sitesFor(nodes, labs) {
+			g := grader
+			g.Site = site
+			g.List = withNodes(grader.List, grader.Seed, nodes)
+			graders = append(graders, &g)
+		}
+		errs = append(errs, run.All(ctx, graders...))
+	}
+	return errors.Join(errs...)
+}
+
+func withNodes(faults []generate.Fault, seed trial.Seed, nodes int) []generate.Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f generate.Fault) bool { return f.Draw(seed).Nodes != nodes })
+}
+
+// wrongGrades returns an error for each selected fault whose repair was wrong.
+func wrongGrades(grader generate.IncidentGrader, builds []trial.Build) error {
+	var errs []error
+	for _, build := range builds {
+		for _, f := range grader.List {
+			if outcome, _ := grader.Store.Get(f.Identity(), build.ID); outcome.Grade == trial.Wrong {
+				errs = append(errs, fmt.Errorf("%s: the repair of %s is wrong: %s", f.ID, build.Name, outcome.Reason))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}

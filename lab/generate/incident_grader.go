@@ -1,0 +1,46 @@
+package generate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/ktriage/ktriage/lab/trial"
+)
+
+// ChangeAge is how long before the fault an innocent change is made, or an earlier fault repaired.
+// It is the least that counts as a few minutes.
+const ChangeAge = 2 * time.Minute
+
+// An IncidentGrader is the [trial.Grader] that plays scripted faults as whole incidents, each on a new cluster.
+type IncidentGrader struct {
+	*trial.Site
+	List []Fault
+	Seed trial.Seed
+	trial.Limits
+	// Age is [ChangeAge], except in tests.
+	Age time.Duration
+	// Store says where reports and captures go.
+	Store *trial.Store[trial.Outcome]
+}
+
+// Faults implements [trial.Grader].
+func (g *IncidentGrader) Faults(context.Context) ([]Fault, error) { return g.List, nil }
+
+// Try implements [trial.Grader]. It also saves a trial without a grade, so that the page can say why.
+func (g *IncidentGrader) Try(ctx context.Context, t trial.Trial[Fault, trial.Outcome]) error {
+	f := t.Fault
+	conditions := f.Draw(g.Seed)
+	for _, build := range t.Builds {
+		fmt.Fprintf(g.Log, "=== %s with %s: %s\n", f.ID, build.Name, conditions)
+		s := &scene{grader: g, fault: f, conditions: conditions, build: build}
+		incident := trial.Incident{Scene: s, Conditions: conditions, HandOver: f.handOver(), Limits: g.Limits, Log: g.Log}
+		outcome, err := incident.Play(ctx)
+		if err := errors.Join(err, t.Save(build, outcome)); err != nil {
+			return err
+		}
+		fmt.Fprintf(g.Log, "--- %s: %s after %d s %s\n", f.ID, outcome.Grade, outcome.Seconds, outcome.Reason)
+	}
+	return nil
+}
