@@ -157,6 +157,15 @@ else
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o results/repairs.md
 endif
 
+## Follow doctor through whole incidents under seeded conditions, and grade how each ends. Writes lab/results/incidents.md.
+## It takes FAULTS, SEED, RUN, DURING and BEFORE as make repairs does.
+##   INCIDENTFLAGS=  more options of lab incidents, such as -nodes 1
+INCIDENTFLAGS ?=
+.PHONY: incidents
+incidents: build
+	cd lab && $(GO) run ./cmd/lab incidents -faults '$(abspath $(FAULTS))' -seed $(SEED) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) \
+		-ktriage $(CURDIR)/$(BIN) -run '$(RUN)' $(if $(DURING),-for $(DURING)) -o results/incidents.md $(INCIDENTFLAGS)
+
 ## Grade ktriage on seeded changes to real kubeadm clusters. Writes lab/results/generated-faults.md.
 ## A stopped run of the same binaries continues.
 ##   SEED=1           the order of the changes

@@ -15,6 +15,11 @@ type harmlessChange struct {
 	make, kept string
 }
 
+// sidecarsKept fails once a customised manifest is replaced by its backup copy, or by kubeadm's.
+const sidecarsKept = `for pod in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+		grep -q 'name: shipper' ` + manifestDir + `/$pod.yaml
+	done`
+
 func innocentFlags() []harmlessChange {
 	return []harmlessChange{
 		addedFlag("kube-apiserver", "--event-ttl=2h"),

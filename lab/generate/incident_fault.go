@@ -54,7 +54,7 @@ func (f Fault) choices() trial.Choices {
 		c.Record = []trial.RecordAge{trial.OutdatedRecord}
 	}
 	if len(c.Cluster) == 0 && f.UpgradeFrom != "" {
-		c.Cluster = []trial.Style{trial.DefaultCluster, trial.CustomisedCluster}
+		c.Cluster = []trial.Style{trial.DefaultCluster}
 	}
 	return c
 }
@@ -98,8 +98,8 @@ func (f Fault) validateIncidentRules() error {
 	if len(choices.Extent) > 1 && !f.readsExtent() {
 		errs = append(errs, fmt.Errorf("conditions: there are two extents, but run does not read $%s", extentVariable))
 	}
-	if f.UpgradeFrom != "" && slices.Contains(choices.Cluster, trial.HardenedCluster) {
-		errs = append(errs, errors.New("conditions: a hardened cluster cannot be upgraded"))
+	if f.UpgradeFrom != "" && !slices.Equal(choices.Cluster, []trial.Style{trial.DefaultCluster}) { // kubeadm rewrites the manifests
+		errs = append(errs, errors.New("conditions: only a default cluster can be upgraded"))
 	}
 	if slices.Contains(f.MayRemove, nil) {
 		errs = append(errs, errors.New("mayRemove has an empty item"))

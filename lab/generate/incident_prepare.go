@@ -60,6 +60,9 @@ func (s *scene) createCluster(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if s.conditions.Cluster == trial.CustomisedCluster {
+		s.expect(trial.Asset{Kind: trial.Intent, Name: "a sidecar of the customised manifests"}, []FaultScript{{Node: "cp-1", Script: sidecarsKept}})
+	}
 	if err := os.WriteFile(s.lab.Shared("ktriage"), s.build.Binary, 0o755); err != nil {
 		return err
 	}
@@ -127,6 +130,9 @@ func (s *scene) expect(asset trial.Asset, scripts []FaultScript) {
 func (s *scene) noteHealthyState(ctx context.Context) (err error) {
 	if err := s.prober.awaitHealth(ctx, true); err != nil {
 		return err
+	}
+	if err := s.shell().run(ctx, s.fault.Works); err != nil {
+		return fmt.Errorf("%s fails before the fault: %w", stepOfFault, err)
 	}
 	for _, check := range s.checks {
 		if err := s.shell().run(ctx, check.scripts); err != nil {

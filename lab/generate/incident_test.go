@@ -26,7 +26,7 @@ func TestInvalidIncidentRules(t *testing.T) {
 		"conditions: {acces: [ssh]}":                                    `unknown field "acces"`,
 		"conditions: {record: [old]}":                                   "record has the value old",
 		"conditions: {extent: [one, several]}":                          "run does not read $EXTENT",
-		sequence + "conditions: {cluster: [hardened]}":                  "cannot be upgraded",
+		sequence + "conditions: {cluster: [hardened]}":                  "only a default cluster",
 		"handOver: {cause: [[disk]]}":                                   "handOver.action needs lists of words",
 		"handOver: {cause: [[]], action: [[rm]]}":                       "handOver.cause needs lists of words",
 		"works: [{node: cp-1, script: if}]":                             "item 1 of works",
@@ -67,6 +67,12 @@ func TestAFileRestrictsItsConditions(t *testing.T) {
 		if got = slices.Compact(got); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestTheExampleIncidentsAreValid(t *testing.T) {
+	if _, err := ReadFaults("testdata/incidents"); err != nil {
+		t.Error(err)
 	}
 }
 

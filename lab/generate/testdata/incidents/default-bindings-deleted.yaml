@@ -1,0 +1,13 @@
+title: A clean-up deleted default ClusterRoleBindings
+procedure: >
+  The operator removed bindings that an audit had listed as unused. The list included some that the control plane needs.
+source: https://kubernetes.io/docs/reference/access-authn-authz/rbac/#auto-reconciliation
+nodes: 1
+repairable: true
+conditions:
+  nodes: [1, 3]
+run:
+  - node: workstation
+    script: |
+      kubectl delete clusterrolebinding system:kube-scheduler
+      [ $EXTENT = one ] || kubectl delete clusterrolebinding system:controller:replicaset-controller
