@@ -15,7 +15,7 @@ const (
 	DefaultCluster Style = "default"
 	// CustomisedCluster has manifests that an operator has worked on, and backup copies of them.
 	CustomisedCluster Style = "customised"
-	// HardenedCluster follows the CIS benchmark. The lab can build it only with one node.
+	// HardenedCluster follows the CIS benchmark. The lab can build it only with one node, and without add-ons.
 	HardenedCluster Style = "hardened"
 )
 
@@ -128,7 +128,7 @@ func (c Choices) Validate() error {
 		checkValues("background", c.Background, all.Background),
 		checkValues("extent", c.Extent, all.Extent))
 	if err == nil && len(c.sizes()) == 0 {
-		return errors.New("a hardened cluster has one node")
+		return errors.New("a hardened cluster has one node, and no add-ons")
 	}
 	return err
 }
@@ -146,10 +146,11 @@ func checkValues[T comparable](field string, values, known []T) error {
 func (c Choices) Draw(seed Seed, id string) Conditions {
 	all := allChoices()
 	nodes := Pick(seed, id+" nodes", c.sizes())
+	style := Pick(seed, id+" cluster", c.styles(nodes))
 	return Conditions{
 		Nodes:      nodes,
-		Cluster:    Pick(seed, id+" cluster", c.styles(nodes)),
-		AddOns:     Pick(seed, id+" add-ons", allowed(c.AddOns, all.AddOns)),
+		Cluster:    style,
+		AddOns:     style != HardenedCluster && Pick(seed, id+" add-ons", allowed(c.AddOns, all.AddOns)),
 		Access:     Pick(seed, id+" access", allowed(c.Access, all.Access)),
 		Record:     Pick(seed, id+" record", allowed(c.Record, all.Record)),
 		Innocent:   Pick(seed, id+" innocent", allowed(c.Innocent, all.Innocent)),
@@ -164,7 +165,9 @@ func (c Choices) sizes() []int {
 }
 
 func (c Choices) styles(nodes int) []Style {
-	return slices.DeleteFunc(allowed(c.Cluster, allChoices().Cluster), func(s Style) bool { return s == HardenedCluster && nodes > 1 })
+	all := allChoices()
+	canHarden := nodes == 1 && slices.Contains(allowed(c.AddOns, all.AddOns), false)
+	return slices.DeleteFunc(allowed(c.Cluster, all.Cluster), func(s Style) bool { return s == HardenedCluster && !canHarden })
 }
 
 // allowed keeps the order of all, so that the order in a fault's file does not change the draw.

@@ -10,6 +10,7 @@ func TestInvalidChoices(t *testing.T) {
 	for want, choices := range map[string]Choices{
 		"nodes has the value 2":           {Nodes: []int{2}},
 		"access has the value root":       {Access: []Access{SSHAccess, "root"}},
+		"and no add-ons":                  {AddOns: []bool{true}, Cluster: []Style{HardenedCluster}},
 		"a hardened cluster has one node": {Nodes: []int{3}, Cluster: []Style{HardenedCluster}},
 	} {
 		if err := choices.Validate(); err == nil || !strings.Contains(err.Error(), want) {
@@ -34,7 +35,7 @@ func TestEveryValueIsDrawn(t *testing.T) {
 		values := map[string]bool{}
 		for i := range 100 {
 			c := draw(i)
-			if c.Cluster == HardenedCluster && c.Nodes != 1 {
+			if c.Cluster == HardenedCluster && (c.Nodes != 1 || c.AddOns) {
 				t.Errorf("the lab cannot build %s", c)
 			}
 			for value := range strings.FieldsSeq(c.String()) {
