@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -120,15 +121,31 @@ func stampKubernetes(version string) string {
 	return flags.String()
 }
 
-// build compiles into a temporary name first: a build that was interrupted
-// leaves no half of a program that a later run would take for a whole one.
+// compiler holds additions to the flags and the environment of go build.
+type compiler struct {
+	flags []string
+	env   []string
+}
+
 func (t target) build(ctx context.Context, lab string, progress io.Writer) error {
+	return t.buildWith(ctx, compiler{}, lab, progress)
+}
+
+// buildWith compiles into a temporary name first: a build that was interrupted
+// leaves no half of a program that a later run would take for a whole one.
+func (t target) buildWith(ctx context.Context, c compiler, lab string, progress io.Writer) error {
 	if err := os.MkdirAll(filepath.Dir(t.out), 0o755); err != nil {
 		return err
 	}
 	partial := t.out + ".partial"
-	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", t.ldflags, "-o", partial, t.pkg)
+	// go build keeps an output that has the right build ID, even if its end is missing.
+	if err := os.RemoveAll(partial); err != nil {
+		return err
+	}
+	args := slices.Concat([]string{"build"}, c.flags, []string{"-ldflags", t.ldflags, "-o", partial, t.pkg})
+	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = filepath.Join(lab, t.module)
+	cmd.Env = append(cmd.Environ(), c.env...)
 	cmd.Stdout, cmd.Stderr = progress, progress
 	if err := cmd.Run(); err != nil {
 		return err
