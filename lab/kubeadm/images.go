@@ -73,8 +73,20 @@ func (s Software) addLibraries(ctx context.Context, i image) {
 }
 
 func (m Machine) importImages(ctx context.Context, s Software) error {
-	for _, image := range s.images() {
-		if err := m.importImage(ctx, filepath.Join(s.imageDir, image.fileName())); err != nil {
+	return m.importArchives(ctx, archivePaths(s.imageDir, s.images()))
+}
+
+func archivePaths(dir string, images []image) []string {
+	var paths []string
+	for _, i := range images {
+		paths = append(paths, filepath.Join(dir, i.fileName()))
+	}
+	return paths
+}
+
+func (m Machine) importArchives(ctx context.Context, paths []string) error {
+	for _, path := range paths {
+		if err := m.importImage(ctx, path); err != nil {
 			return err
 		}
 	}

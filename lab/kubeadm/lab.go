@@ -38,6 +38,9 @@ type Options struct {
 	Customised bool `json:"customised"`
 	// Production customises the cluster as production ones are. It needs one node and excludes the options above.
 	Production bool `json:"production"`
+	// AddOns runs metrics-server, Kueue and local-path-provisioner. It needs a layout with kubeadm, and excludes
+	// NoCNI and Production.
+	AddOns bool `json:"addOns"`
 	// Ktriage is the statically linked binary under test. It is optional.
 	Ktriage string `json:"ktriage"`
 }
@@ -67,6 +70,9 @@ func newLab(dir string, o Options) (*Lab, error) {
 		return nil, errors.New("a production lab has one node, the default version and a network plugin, and cannot also be customised")
 	}
 	if err := o.checkLayout(); err != nil {
+		return nil, err
+	}
+	if err := o.checkAddOns(); err != nil {
 		return nil, err
 	}
 	l := &Lab{Dir: dir, Options: o, release: release}

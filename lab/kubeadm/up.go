@@ -25,11 +25,11 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 	if err != nil {
 		return nil, err
 	}
-	start := time.Now()
-	for _, step := range []struct {
+	type step struct {
 		name string
 		run  func(context.Context) error
-	}{
+	}
+	steps := []step{
 		{"create " + l.Dir, l.create},
 		{"boot the machines", func(ctx context.Context) error {
 			return each(l.machines(), func(m Machine) error { return l.boot(ctx, m, s) })
@@ -51,7 +51,18 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 		{"kubeadm join", l.joinNodes},
 		{"install CoreDNS", l.installDNS},
 		{"wait for the pods", l.awaitPods},
-	} {
+	}
+	if o.AddOns {
+		addOnSoftware, err := s.InstallAddOns(ctx, progress)
+		if err != nil {
+			return nil, err
+		}
+		steps = append(steps, step{"start the add-ons", func(ctx context.Context) error {
+			return l.startAddOns(ctx, addOnSoftware)
+		}})
+	}
+	start := time.Now()
+	for _, step := range steps {
 		fmt.Fprintf(progress, "%4.0fs %s\n", time.Since(start).Seconds(), step.name)
 		if err := step.run(ctx); err != nil {
 			return nil, fmt.Errorf("%s: %w", step.name, err)

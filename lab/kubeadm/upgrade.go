@@ -94,7 +94,11 @@ func (u *Upgrade) Run(ctx context.Context, m Machine, stage Stage) error {
 		}
 		return m.Run(ctx, "kubeadm upgrade "+args+" --skip-phases=addon/coredns")
 	case Drain:
-		return u.lab.Workstation.Run(ctx, "kubectl drain --ignore-daemonsets --timeout=1m "+m.Name)
+		drain := "kubectl drain --ignore-daemonsets --timeout=1m " + m.Name
+		if u.lab.Options.AddOns {
+			drain += " --delete-emptydir-data" // metrics-server and Kueue have emptyDir volumes
+		}
+		return u.lab.Workstation.Run(ctx, drain)
 	case ReplaceKubelet:
 		if err := m.replacePrograms(ctx, u.to, "kubelet", "kubectl"); err != nil {
 			return err

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/ktriage/ktriage/lab/kubeadm"
@@ -17,12 +16,13 @@ const kubeadmUsage = `
 usage: lab kubeadm COMMAND      a cluster made by kubeadm, with real kubelets and containers
 
   check [-nodes 3]              explain why this machine cannot host it, if it cannot
-  install [VERSION]             fill the cache; up does this when needed
+  install [-addons] [VERSION]   fill the cache; up does this when needed
   up [-nodes 3] [-fault NAME]   create the cluster, with $KTRIAGE_BIN on every machine
      [-kubernetes VERSION]      1.30, 1.32, 1.33 or 1.34 (the default)
      [-layout NAME]             stacked (the default), etcd-unit, units, or k0s with the binary in $KTRIAGE_K0S
      [-customised]              with quoted and split flags, comments, sidecars and backup copies
      [-production]              with OIDC, audit, encryption, CIS hardening, keepalived and no kube-proxy
+     [-addons]                  with metrics-server, Kueue and local-path-provisioner
   upgrade VERSION               run kubeadm upgrade on every node, and replace its kubelet
   exec MACHINE COMMAND...       run a command on workstation, cp-1, cp-2 or cp-3
   job VARIANT [ARG...]          run the CronJob of deploy/kustomize/VARIANT once, with extra arguments
@@ -41,12 +41,8 @@ func kubeadmCommand(ctx context.Context, args []string) error {
 	switch {
 	case command == "up", command == "check":
 		return kubeadmUp(ctx, command, args)
-	case command == "install" && len(args) <= 1:
-		release, err := kubeadm.FindRelease(strings.Join(args, ""))
-		if err == nil {
-			_, err = kubeadm.Install(ctx, release, os.Stderr)
-		}
-		return err
+	case command == "install":
+		return kubeadmInstall(ctx, args)
 	case command == "down" && len(args) == 0:
 		return kubeadm.Down(ctx, kubeadm.DefaultDir())
 	case command == "fault" && len(args) == 0:
@@ -86,6 +82,27 @@ func kubeadmCommand(ctx context.Context, args []string) error {
 	return run(ctx, lab, args)
 }
 
+func kubeadmInstall(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("kubeadm install", flag.ContinueOnError)
+	addOns := flags.Bool("addons", false, "also build metrics-server, Kueue and local-path-provisioner")
+	if err := flags.Parse(args); err != nil {
+		return fmt.Errorf("%w: %w", errUsage, err)
+	}
+	if flags.NArg() > 1 {
+		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(1))
+	}
+	release, err := kubeadm.FindRelease(flags.Arg(0))
+	if err != nil {
+		return err
+	}
+	software, err := kubeadm.Install(ctx, release, os.Stderr)
+	if err != nil || !*addOns {
+		return err
+	}
+	_, err = software.InstallAddOns(ctx, os.Stderr)
+	return err
+}
+
 func kubeadmUp(ctx context.Context, command string, args []string) error {
 	flags := flag.NewFlagSet("kubeadm "+command, flag.ContinueOnError)
 	nodes := flags.Int("nodes", 1, "number of control-plane nodes: 1 or 3")
@@ -94,6 +111,7 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 	flags.Var(&layout, "layout", layoutUsage)
 	customised := flags.Bool("customised", false, "give cp-1 manifests that an operator has worked on")
 	production := flags.Bool("production", false, "customise the cluster as production ones are; one node only")
+	addOns := flags.Bool("addons", false, "run metrics-server, Kueue and local-path-provisioner")
 	name := flags.String("fault", "", "inject this fault once the cluster is up")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w: %w", errUsage, err)
@@ -110,7 +128,7 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 	}
 	o := kubeadm.Options{
 		Nodes: *nodes, Layout: cmp.Or(layout, f.Layout), Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Production: *production,
-		Ktriage: os.Getenv(ktriageEnv),
+		AddOns: *addOns, Ktriage: os.Getenv(ktriageEnv),
 	}
 	lab, err := kubeadm.Up(ctx, kubeadm.DefaultDir(), o, os.Stderr)
 	if err != nil || *name == "" {
