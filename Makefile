@@ -103,7 +103,7 @@ e2e-kubeadm-long: SELECT := -timeout 6h
 e2e-kubeadm-faults: SELECT := -run TestFaults -timeout 90m
 e2e-kubeadm-recovery: SELECT := -run TestThreeNodes/recovery -timeout 30m
 e2e-kubeadm e2e-kubeadm-long e2e-kubeadm-faults e2e-kubeadm-recovery: build
-	cd lab && $(GO) run ./cmd/lab kubeadm install
+	cd lab && $(GO) run ./cmd/lab kubeadm install $(if $(filter %-long,$@),-addons)
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) -tags grpcnotrace,kubeadm ./kubeadm/e2e -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)')
 
 ## Test on the process lab: on prebuilt servers, or (long) on the newest Kubernetes, compiled.
@@ -252,7 +252,7 @@ lint:
 		{ echo "a test file that imports this needs //go:build !noetcd, !nobrowser or !nooracle"; exit 1; }
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...
 	$(GO) run $(STATICCHECK) ./...
-	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./kubeadm/... ./matrix ./repair ./reports ./generate ./postmortem ./slow ./faults ./cmd/lab ./e2e ./chaos ./recovery
+	cd lab && $(GO) run $(STATICCHECK) -tags grpcnotrace,kubeadm ./build ./trial ./kubeadm/... ./matrix ./repair ./reports ./generate ./postmortem ./slow ./faults ./cmd/lab ./e2e ./chaos ./recovery
 
 ## Check the GitHub workflows with actionlint.
 .PHONY: lint-workflows

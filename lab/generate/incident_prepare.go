@@ -2,7 +2,6 @@ package generate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -47,15 +46,13 @@ func (s *scene) Prepare(ctx context.Context) (trial.Diagnosis, error) {
 }
 
 func (s *scene) createCluster(ctx context.Context) (err error) {
-	if s.conditions.AddOns {
-		return errors.New("the lab cannot install real add-ons")
-	}
 	s.checks = nil
 	s.lab, err = s.grader.Up(ctx, kubeadm.Options{
 		Nodes:      s.conditions.Nodes,
 		Kubernetes: s.fault.UpgradeFrom,
 		Customised: s.conditions.Cluster == trial.CustomisedCluster,
 		Production: s.conditions.Cluster == trial.HardenedCluster,
+		AddOns:     s.conditions.AddOns,
 	})
 	if err != nil {
 		return err
