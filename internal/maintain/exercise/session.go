@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/internal/model/canary"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -104,7 +105,12 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 	for _, d := range pending {
 		results[d.name] = Unavailable("--timeout has passed")
 	}
-	for began := time.Now(); len(pending) > 0; {
+	if len(pending) == 0 {
+		return results, nil
+	}
+	began := time.Now()
+	var regression *Regression
+	attempt := func(ctx context.Context) (isDone bool, _ error) {
 		if ctx.Err() == nil {
 			latest := s.round(ctx, t, pending)
 			// A request that the timeout cut short shows nothing, and having no answer does not undo a failure.
@@ -113,41 +119,51 @@ func (s *Session) settle(ctx context.Context, t Target, pending []definition) (m
 			})
 			maps.Copy(results, latest)
 		}
-		var again []definition
-		for _, d := range pending {
-			result := results[d.name]
-			isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
-			hadTimeToAct := time.Since(began) >= s.limit(quickly) // a Lease is renewed or expires within that
-			mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != setup.TryLeadership)
-			isSettling := !hadTimeToAct && errors.As(result, new(overdue))
-			if d.dependsOnAddOn() {
-				isSettling = failed(result) && time.Since(began) < s.limit(d.settles)
-				mayRecover = mayRecover && !failed(s.before[d.name]) // waiting would only delay the later exercises
-			}
-			switch {
-			case isLate && isSettling:
-				results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)
-			case isLate && failed(result) && s.workedBefore(d.name):
-				return nil, &Regression{d.name, d.title, result}
-			case !isLate && mayRecover:
-				again = append(again, d)
-			}
-		}
-		if pending = again; len(pending) > 0 {
-			select {
-			case <-ctx.Done():
-			case <-time.After(s.Poll):
-			}
-		}
+		pending, regression = s.review(ctx, began, pending, results)
+		return len(pending) == 0, nil
+	}
+	const immediate, sliding = true, true
+	err := wait.Backoff{Duration: s.Poll}.DelayFunc().Until(ctx, immediate, sliding, attempt)
+	if wait.Interrupted(err) {
+		_, regression = s.review(ctx, began, pending, results)
+	}
+	if regression != nil {
+		return nil, regression
 	}
 	return results, nil
 }
 
-func (s *Session) limit(wait time.Duration) time.Duration {
-	if s.MaxWait > 0 {
-		return min(wait, s.MaxWait)
+// review returns the exercises that need another attempt, or the first regression.
+func (s *Session) review(
+	ctx context.Context, began time.Time, pending []definition, results map[Name]error,
+) (again []definition, _ *Regression) {
+	for _, d := range pending {
+		result := results[d.name]
+		isLate := ctx.Err() != nil || time.Since(began) >= s.limit(d.settles)
+		hadTimeToAct := time.Since(began) >= s.limit(quickly) // a Lease is renewed or expires within that
+		mayRecover := failed(result) || (result != nil && s.workedBefore(d.name) && d.name != setup.TryLeadership)
+		isSettling := !hadTimeToAct && errors.As(result, new(overdue))
+		if d.dependsOnAddOn() {
+			isSettling = failed(result) && time.Since(began) < s.limit(d.settles)
+			mayRecover = mayRecover && !failed(s.before[d.name]) // waiting would only delay the later exercises
+		}
+		switch {
+		case isLate && isSettling:
+			results[d.name] = Unavailable("--timeout passed while it was still settling: %v", result)
+		case isLate && failed(result) && s.workedBefore(d.name):
+			return nil, &Regression{d.name, d.title, result}
+		case !isLate && mayRecover:
+			again = append(again, d)
+		}
 	}
-	return wait
+	return again, nil
+}
+
+func (s *Session) limit(d time.Duration) time.Duration {
+	if s.MaxWait > 0 {
+		return min(d, s.MaxWait)
+	}
+	return d
 }
 
 // round runs exercises once, all at the same time. They share one canary.

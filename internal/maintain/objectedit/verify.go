@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -38,12 +39,13 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	if n != nil {
 		n.last, n.failure, n.failures = trial{}, nil, 0
 	}
-	for ctx.Err() == nil {
+	var verdict error
+	sample := func(ctx context.Context) (isDecided bool, _ error) {
 		p := e.check(ctx, d)
 		_, _ = e.watchData(ctx) // Hold looks again, and reports the error
 		current := e.observe(ctx, e.Objects[0], false)
 		if ctx.Err() != nil {
-			break // these requests were cut short
+			return false, nil // these requests were cut short
 		}
 		now := time.Now()
 		if last, seen, worse = p, current, current.worse(e.expected); p.ready > most {
@@ -64,21 +66,27 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		isTrialDue := n != nil && isInEffect && (isFinal || n.failure != nil || now.Sub(tried) >= 3*settle)
 		switch {
 		case errors.Is(p.err, errReverted):
-			return p.err
+			verdict = p.err
+			return true, nil
 		case now.Sub(calm) >= 2*settle && d == txn.Forward:
-			return worse
+			verdict = worse
+			return true, nil
 		case isFinal && (n == nil || isTrialFinal):
-			return e.accept(d, last, seen)
+			verdict = e.accept(d, last, seen)
+			return true, nil
 		case isTrialDue:
 			if e.exercise(ctx, p); n.failures >= failedTrials && d == txn.Forward {
-				return n.failure
+				verdict = n.failure
+				return true, nil
 			}
 			tried, calm, isTrialFinal = time.Now(), time.Now(), isFinal && n.failure == nil
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(settle / 5):
-		}
+		return false, nil
+	}
+	const immediate, sliding = true, true
+	err := wait.Backoff{Duration: settle / 5}.DelayFunc().Until(ctx, immediate, sliding, sample)
+	if !wait.Interrupted(err) {
+		return verdict
 	}
 	if n != nil && n.failure != nil {
 		return n.failure
