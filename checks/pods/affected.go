@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/model/identity"
 )
 
 // mostAffected keeps the record of a healthy run small.
@@ -19,7 +20,7 @@ func unschedulableWorkloads(p *checks.Pass) []string {
 	found := map[string]bool{}
 	for _, w := range waiting.Pods {
 		if w.Cause == pods.Unschedulable && waiting.At.Sub(w.Since) >= brief {
-			found[fmt.Sprintf("%s %s/%s (%s)", cmp.Or(w.Owner.Kind, "Pod"), w.Namespace, cmp.Or(w.Owner.Name, w.Name), w.Key)] = true
+			found[fmt.Sprintf("%s (%s)", workloadName(w), w.Key)] = true
 		}
 	}
 	names := slices.Sorted(maps.Keys(found))
@@ -27,6 +28,32 @@ func unschedulableWorkloads(p *checks.Pass) []string {
 		return append(names[:mostAffected], fmt.Sprintf("%d more", len(names)-mostAffected))
 	}
 	return names
+}
+
+// markCause records what identifies the problem of a group of unschedulable pods: its reason, and whose fault that is.
+func markCause(p *checks.Pass, v *checks.Verdict, g pods.Group) {
+	v.With(identity.Reason, string(g.Reasons[0].Kind))
+	if waitersOf(g).EveryNodeClosed {
+		v.Flag(identity.OfNodes)
+		return
+	}
+	waiting, _ := checks.One(p, pods.Waiting)
+	workloads := map[string]bool{}
+	for _, w := range waiting.Pods {
+		isInGroup := w.Cause == g.Cause && w.Key == g.Key && slices.Contains(g.Namespaces, w.Namespace)
+		if w.Owner.Kind == "Deployment" { // several groups can have the same key
+			isInGroup = isInGroup && slices.Contains(g.Deployments, w.Namespace+"/"+w.Owner.Name)
+		}
+		if isInGroup && len(workloads) < mostAffected {
+			workloads[workloadName(w)] = true
+		}
+	}
+	v.With(identity.Workload, slices.Sorted(maps.Keys(workloads))...)
+}
+
+// workloadName names the controller of a pod, or else the pod, as "Deployment shop/web".
+func workloadName(w pods.Waiter) string {
+	return fmt.Sprintf("%s %s/%s", cmp.Or(w.Owner.Kind, "Pod"), w.Namespace, cmp.Or(w.Owner.Name, w.Name))
 }
 
 // waitsForPodLimit reports whether some node lacks no resource for a group but room for another pod.

@@ -116,6 +116,7 @@ func unschedulable(p *checks.Pass) {
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(head.Oldest), checks.SpanOf(grace.Wait), firmSource).
 		Number("pods", float64(n)).Number("oldest", head.Oldest.Seconds())
 	waitersOf(head).Cover(v)
+	markCause(p, v, groups[0])
 	if head.Undated > 0 && grace.Waiting() {
 		v.Flag(condition.TooYoung).Note(checks.NoteCaveat, "a node autoscaler is at work and may add a node; the input does not show how long the pod has waited")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -38,6 +39,8 @@ type difference struct {
 	isUnresolved bool
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
 	dangling bool
+	// isDefaultRBAC is set for a role or a binding of the default RBAC policy.
+	isDefaultRBAC bool
 }
 
 // identify sets the words by which a record knows the difference.
@@ -89,6 +92,9 @@ func (d difference) report(p *checks.Pass) {
 		if d.object == nil && r.Unless == onPurpose {
 			d.repair[i].Unless = "the " + d.ref.Kind + " was deleted on purpose"
 		}
+	}
+	if d.isDefaultRBAC {
+		v.Flag(identity.OfDefaultRBAC)
 	}
 	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
 }

@@ -142,7 +142,7 @@ func withoutRole(g graph.Objects, want defaults.Default, policy []defaults.Defau
 // compareRBAC returns a difference without text if there is none.
 func compareRBAC(want defaults.Default, have defaults.Objects, policy []defaults.Default) difference {
 	u := useOf(want)
-	d := difference{ref: want.Ref, object: have.Get(want.Ref), program: u.program}
+	d := difference{ref: want.Ref, object: have.Get(want.Ref), program: u.program, isDefaultRBAC: true}
 	if d.Needed = u.needed; u.serves != "" {
 		d.Serves = []condition.Kind{u.serves}
 	}

@@ -61,7 +61,7 @@ func failOpen(p *checks.Pass) {
 	for c := range each(p) {
 		t := c.target()
 		var passed, before float64
-		var names []string
+		var skipped []hook
 		var dead []hook // they hang on most calls; a shorter timeout would turn off one that is only slow
 		var delay float64
 		open := 0
@@ -74,7 +74,7 @@ func failOpen(p *checks.Pass) {
 			before += tr.Opened.Lifetime - tr.Opened.Window
 			if tr.Opened.Window > 0 {
 				passed += tr.Opened.Window
-				names = append(names, h.Name)
+				skipped = append(skipped, h)
 				if w := tr.Calls.Window; w.Mean() >= hangs {
 					delay = max(delay, w.Mean())
 					if tr.Opened.Window > w.Count/2 {
@@ -102,8 +102,8 @@ func failOpen(p *checks.Pass) {
 			} else if len(dead) > 0 { // the API server's log would only say that the calls time out
 				v.OnlyRemedy(shortenTimeout(dead), thenRepairBackend())
 			}
-			for _, n := range names {
-				v.With(condition.Webhook, n)
+			for _, h := range skipped {
+				h.identify(v)
 			}
 		default:
 			p.OK(t, "no request failed open %s; %.0f before", calls.span(), before).

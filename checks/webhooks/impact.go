@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/lastwords"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -75,14 +76,21 @@ func (h hook) resources() []string {
 
 // marks keeps for links which webhook it is and what it takes in.
 func (h hook) marks(v *checks.Verdict, takes []string) {
-	v.With(condition.Webhook, h.Name)
-	if h.Service.Name != "" {
-		v.With(condition.Service, h.Service.ID())
-	}
+	h.identify(v)
 	for _, t := range takes {
 		v.With(condition.Intercepts, t)
 	}
 	h.cover(v)
+}
+
+// identify records the webhook's name and its backend.
+func (h hook) identify(v *checks.Verdict) {
+	v.With(condition.Webhook, h.Name)
+	if h.Service.Name != "" {
+		v.With(condition.Service, h.Service.ID())
+	} else {
+		v.With(identity.BackendHost, h.Host)
+	}
 }
 
 // cover records the namespaces whose requests go to the webhook. It concerns the whole cluster

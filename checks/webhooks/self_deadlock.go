@@ -90,7 +90,8 @@ func saidAbout(v *checks.Verdict, h hook) {
 		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks in namespace " + h.Service.Namespace},
 	})
 	v.Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "").
-		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "").With(condition.Webhook, h.Name)
+		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "")
+	h.identify(v)
 	h.cover(v)
 	if h.Conditions > 0 {
 		v.Saw(webhooks.Configured, "matchConditions, which may let the pods pass", "set", "", "")

@@ -36,6 +36,7 @@ func TestViewsAgree(t *testing.T) {
 			}
 			checkExitCode(t, &r, run.exit)
 			checkFunctionsHaveProblems(t, &r)
+			checkIDsAreUnique(t, &r)
 			checkImpacts(t, &r)
 			checkComponentStatuses(t, &r)
 			checkStatusLines(t, &r)

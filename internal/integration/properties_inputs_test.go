@@ -35,6 +35,7 @@ type incident struct {
 	captures  []string    // paths
 	rewritten []inputFile // if set, the members that replace those of the first capture
 	arguments []string    // if set, the files are given one by one in this order, not as a directory
+	config    string      // the content of ktriage.yaml, if there is one
 }
 
 type inputFile struct{ name, text string }
@@ -57,6 +58,7 @@ func (in incident) with(files ...inputFile) (incident, precondition) {
 
 func (in incident) equal(o incident) bool {
 	return slices.Equal(in.files, o.files) && slices.Equal(in.captures, o.captures) && slices.Equal(in.arguments, o.arguments) &&
+		in.config == o.config &&
 		(in.rewritten == nil || slices.Equal(in.rewritten, membersOf(o.captures[0])))
 }
 
@@ -110,6 +112,9 @@ func (in incident) write(t *testing.T) (args []string, remove func()) {
 	}
 	if len(in.files) > 0 && in.arguments == nil {
 		args = append(args, filepath.Join(dir, "input"))
+	}
+	if in.config != "" {
+		args = append(args, "--config", put("ktriage.yaml", []byte(in.config)))
 	}
 	return args, func() { os.RemoveAll(dir) }
 }

@@ -159,6 +159,8 @@ type diagnosis struct {
 }
 
 type reported struct {
+	ID                                                       string
+	Also, Symptoms                                           []struct{ Check string }
 	Check, Condition, Target, State, Status, Summary, Impact string
 	FirstSeen, LastSeen                                      time.Time
 	Remedies                                                 []json.RawMessage

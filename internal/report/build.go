@@ -114,8 +114,10 @@ func New(r Run) *Report {
 	r.readsFail, r.noKubelet = readsFail(rep.Functions, observed), unreachableKubelets(rep.Functions)
 	r.loneMember = situation.FindLoneMember(append(r.views(), r.Snapshot), observed)
 	explained := map[string]bool{}
-	for _, p := range d.Problems {
+	presentIDs, endedIDs := identify(d, &instances.List)
+	for i, p := range d.Problems {
 		problem := newProblem(p, byID[p.Root.Check])
+		problem.setIdentity(presentIDs[i])
 		problem.setState(p.Course(), r)
 		problem.KnownSince = p.KnownSince(r.Healthy, rep.StartedAt)
 		problem.CauseEnded = p.Root.Observation.Ended()
@@ -138,7 +140,8 @@ func New(r Run) *Report {
 			explained[string(s.Check)+" "+s.Target.String()] = true
 		}
 	}
-	rep.Ended, rep.Young = ended(r, byID), youngWork(r)
+	rep.Ended = ended(r, byID, endedIDs)
+	rep.Young = youngWork(r)
 	rep.addRevisions(r.Findings)
 	rep.addRevisions(r.Dropped)
 	recalled := map[checks.ID]bool{}

@@ -88,7 +88,7 @@ func schema(t *testing.T, closed bool) []byte {
 	}
 	// Comments are looked for below the working directory only.
 	t.Chdir("../..")
-	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge", "internal/model/function", "internal/model/origin", "internal/model/lookback", "checks", "collectors"} {
+	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge", "internal/model/function", "internal/model/origin", "internal/model/lookback", "internal/model/identity", "checks", "collectors"} {
 		if err := r.AddGoComments("github.com/ktriage/ktriage", "./"+dir, jsonschema.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

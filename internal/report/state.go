@@ -53,9 +53,10 @@ func (p *Problem) setState(x condition.Course, r Run) {
 }
 
 // ended lists the problems that are over, the latest first.
-func ended(r Run, byID map[checks.ID]*checks.Check) (out []Problem) {
-	for _, d := range r.Diagnosis.Ended {
+func ended(r Run, byID map[checks.ID]*checks.Check, ids []Identity) (out []Problem) {
+	for n, d := range r.Diagnosis.Ended {
 		p := newProblem(d, byID[d.Root.Check])
+		p.setIdentity(ids[n])
 		p.setState(d.Course(), r)
 		for i, f := range d.Siblings {
 			p.Also[i] = also(withoutEnding(f))

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/judge/revise"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
@@ -107,11 +108,16 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 			slices.ContainsFunc(counted, func(x *upgrade.Item) bool { return x.Status == checks.Critical && x.Hop == hop }),
 			incomplete || slices.ContainsFunc(counted, func(x *upgrade.Item) bool { return x.Status == checks.Unknown && x.Hop <= hop }))})
 	}
+	var obstacles []identity.Problem
 	for _, x := range counted {
 		if x.Status.Bad() {
+			obstacles = append(obstacles, identity.Problem{Root: x.Finding})
 			h := &u.Hops[x.Hop-a.Hops[0]]
 			h.Problems, rep.Problems = append(h.Problems, len(rep.Problems)), append(rep.Problems, obstacle(diagnosis, r, x))
 		}
+	}
+	for i, id := range identity.Assign(obstacles, nil) {
+		rep.Problems[i].setIdentity(id)
 	}
 	rep.Problems, rep.Findings = redact.Output(rep.Problems), redact.Output(rep.Findings)
 	rep.connect(r.Connection)

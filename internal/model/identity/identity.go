@@ -1,0 +1,68 @@
+// Package identity recognises a problem in a later run. An identity consists of the problem's cause and of the thing
+// that owns it. It does not depend on the check that noticed the problem, on the viewpoint, on counts or on generated
+// names.
+package identity
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+)
+
+// An Identity is what stays the same about a problem from one run to the next.
+type Identity struct {
+	// Cause is a condition, such as "disk-slow". Details may follow it after slashes, as in "pods-unschedulable/taint".
+	Cause Cause `json:"cause"`
+	// Owner is the thing that has the cause. If several have it, only the fields that they share are set.
+	Owner condition.Ref `json:"owner"`
+}
+
+// Of returns the identity of a problem that consists of one finding.
+func Of(f checks.Finding) Identity {
+	kind := conditionOf(f)
+	owner := ownerOf(f, kind)
+	return Identity{Cause: causeOf(f, kind, owner), Owner: owner}
+}
+
+// ID returns eight hexadecimal digits of the identity's digest.
+func (id Identity) ID() string {
+	owner := id.Owner
+	fields := []string{
+		string(id.Cause), string(owner.Kind), string(owner.Program), owner.Node, owner.Namespace, owner.Name,
+	}
+	digest := sha256.Sum256([]byte(strings.Join(fields, "\x00")))
+	return hex.EncodeToString(digest[:4])
+}
+
+// Overlaps reports whether two identities can belong to the same problem at different extents. For example, a cause
+// that three etcd members had overlaps with the same cause on one of them.
+func (id Identity) Overlaps(other Identity) bool {
+	isSameCause := id.Cause.includes(other.Cause) || other.Cause.includes(id.Cause)
+	return isSameCause && (contains(id.Owner, other.Owner) || contains(other.Owner, id.Owner))
+}
+
+// contains reports whether outer is inner, or a group that includes it.
+func contains(outer, inner condition.Ref) bool { return sharedOwner(outer, inner) == outer }
+
+// sharedOwner returns the smallest group that includes two owners.
+func sharedOwner(a, b condition.Ref) condition.Ref {
+	if a.Kind != b.Kind {
+		return wholeCluster
+	}
+	if a.Program != b.Program {
+		a.Program = ""
+	}
+	if a.Node != b.Node {
+		a.Node = ""
+	}
+	if a.Name != b.Name || a.Namespace != b.Namespace {
+		a.Name = ""
+	}
+	if a.Namespace != b.Namespace {
+		a.Namespace = ""
+	}
+	return a
+}
