@@ -25,6 +25,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
@@ -41,6 +42,17 @@ const (
 	Likely
 	Located
 )
+
+// CertaintyOf returns the certainty that a confidence of the diagnosis amounts to.
+func CertaintyOf(c diagnose.Confidence) Certainty {
+	switch c {
+	case diagnose.Confirmed, diagnose.Risk:
+		return Located
+	case diagnose.SymptomOnly:
+		return Symptom
+	}
+	return Likely
+}
 
 // A Choice is what the steps of a problem are chosen from.
 type Choice struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -73,11 +74,6 @@ type Run struct {
 	Suppressions []Suppression
 	Off          []checks.ID
 	Own          map[checks.ID]bool // the checks that the configuration brought along
-
-	// These are set once the functions are assessed.
-	readsFail  bool
-	noKubelet  []string
-	loneMember *situation.LoneMember
 }
 
 // Facts are those that the report itself reads, for its header.
@@ -111,8 +107,7 @@ func New(r Run) *Report {
 		}
 	}
 	rep.Status, rep.Functions = status(r.Findings, d), d.Functions(observed) // a suppression repairs no function
-	r.readsFail, r.noKubelet = readsFail(rep.Functions, observed), unreachableKubelets(rep.Functions)
-	r.loneMember = situation.FindLoneMember(append(r.views(), r.Snapshot), observed)
+	planning := r.forPlanner(observed, rep.Functions)
 	explained := map[string]bool{}
 	presentIDs, endedIDs := identify(d, &instances.List)
 	for i, p := range d.Problems {
@@ -121,11 +116,6 @@ func New(r Run) *Report {
 		problem.setState(p.Course(), r)
 		problem.KnownSince = p.KnownSince(r.Healthy, rep.StartedAt)
 		problem.CauseEnded = p.Root.Observation.Ended()
-		subject := p.Root
-		if p.Root.Observation.Ended() { // only its effects are left to repair
-			all := p.Findings()
-			subject = all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
-		}
 		problem.setRecurrence(p, r.Activities)
 		problem.Budget, problem.Taker = bottleneck.BudgetOf(p.Findings(), r.Budgets), cmp.Or(p.Root.Values(condition.Taker)...)
 		problem.Impact, problem.Affected = p.Impact.Level, rep.affectedBy(p)
@@ -133,7 +123,10 @@ func New(r Run) *Report {
 		if slices.ContainsFunc(problem.Origins, func(o origin.Origin) bool { return o.Deliberate }) {
 			p.Candidates = nil
 		}
-		problem.advise(r, p, subject, byID[subject.Check], observed)
+		problem.assess(p)
+		plan := advise.Plan(planning, p)
+		problem.setPlan(plan)
+		r.noteUnread(plan)
 		problem.doubtHarmless(rep.Functions)
 		rep.Problems = append(rep.Problems, problem)
 		for _, s := range p.Symptoms {
@@ -246,7 +239,7 @@ func newCluster(r Run, instances roster) Cluster {
 	s := r.Snapshot
 	version, versionGap := cluster.Version.One(s)
 	if n, gap := host.Nodes.One(s); gap == nil && versionGap != nil {
-		d := distribution(r)
+		d := situation.Distribution(s, r.Distribution)
 		return Cluster{Name: n.Name, Mode: "node", Distribution: string(cmp.Or(d.Distribution, cluster.Other)), Evidence: d.Evidence, Reached: []Reached{}}
 	}
 	access, _ := cluster.HowReached.One(s)
@@ -259,7 +252,7 @@ func newCluster(r Run, instances roster) Cluster {
 	if kind.Unlocated && slices.ContainsFunc(instances.Of(collectors.APIServer), func(i *entity.Instance) bool { return i.Host != nil }) {
 		c.Means = "" // the run has found it on a node
 	}
-	if d := distribution(r); d.Distribution != kind.Distribution && !kind.Away { // it changes only the commands
+	if d := situation.Distribution(s, r.Distribution); d.Distribution != kind.Distribution && !kind.Away { // it changes only the commands
 		c.Distribution, c.Evidence = string(d.Distribution), d.Evidence
 	}
 	etcd := slices.ContainsFunc(c.Reached, func(x Reached) bool { return x.Component == collectors.Etcd && x.Answered > 0 })

@@ -27,9 +27,9 @@ func (p Problem) oldSteps(verify Remedy) (chosen []Remedy) {
 	all := slices.Clone(p.Remedies)
 	if p.NextCommand != nil && len(p.Candidates) > 0 {
 		all = slices.Insert(all, 0, *p.NextCommand)
-		all[0].Title = narrowing + ", " + all[0].Title
+		all[0].Title = advise.Narrowing + ", " + all[0].Title
 	}
-	c := advise.Choice{Certainty: p.certainty(), Verify: oldStep(verify)}
+	c := advise.Choice{Certainty: advise.CertaintyOf(p.Confidence), Verify: oldStep(verify)}
 	for _, r := range all {
 		c.Options = append(c.Options, oldStep(r))
 	}

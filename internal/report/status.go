@@ -4,12 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // StatusOf returns the worst status that a check gave a target, or OutOfScope if
@@ -31,34 +29,18 @@ func (p Problem) Involves(id checks.ID) bool {
 }
 
 // An Awaited is the finding whose repair a run waits for: the value of --wait-for.
-type Awaited struct {
-	Check checks.ID
-	// Namespace, if set, is the only one in which the finding was repaired.
-	Namespace string
-}
+type Awaited = advise.Awaited
 
 // ParseAwaited reads CHECK or CHECK@NAMESPACE.
 func ParseAwaited(s string) Awaited {
 	check, namespace, _ := strings.Cut(s, "@")
-	return Awaited{checks.ID(check), namespace}
-}
-
-func (a Awaited) String() string { return joinNonEmpty("@", string(a.Check), a.Namespace) }
-
-// IsValid reports whether its namespace, if it has one, could exist.
-func (a Awaited) IsValid() bool {
-	return a.Namespace == "" || len(validation.IsDNS1123Label(a.Namespace)) == 0
-}
-
-// excludes reports whether a problem is confined to another namespace than the awaited one.
-func (a Awaited) excludes(affected impact.Affected) bool {
-	return a.Namespace != "" && affected.Namespace != "" && affected.Namespace != a.Namespace
+	return Awaited{Check: checks.ID(check), Namespace: namespace}
 }
 
 // Tolerable reports whether a wait for a repair can accept a problem: it is a warning without the awaited finding, and
 // is either limited or impairs no function.
 func (r *Report) Tolerable(p Problem, awaited Awaited) bool {
-	isElsewhere := p.Check == awaited.Check && awaited.excludes(p.Affected) // a symptom may cover more namespaces than its cause
+	isElsewhere := p.Check == awaited.Check && awaited.Excludes(p.Affected) // a symptom may cover more namespaces than its cause
 	isAwaited := p.Involves(awaited.Check) && !isElsewhere
 	return p.Status == checks.Warning && !isAwaited && (p.Impact.Minor() || !slices.ContainsFunc(r.Functions, p.Impairs))
 }

@@ -126,7 +126,7 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 
 // obstacle makes the problem of a blocker or a warning.
 func obstacle(diagnosis *Report, r Run, x *upgrade.Item) Problem {
-	steps, _ := r.situation(x.Finding, r.Findings).Steps(x.Remedies)
+	steps := r.forPlanner(r.Findings, nil).StepsFor(x.Finding, x.Remedies)
 	p := Problem{
 		Check: x.Check, Component: x.Target.Component, Target: x.Target, Status: x.Status, Summary: x.Summary, Doc: "ktriage explain " + string(x.Check),
 		Description: x.Described(),

@@ -81,8 +81,8 @@ func (x Situation) mayActOn(s advice.Step, node string) bool {
 		len(s.Place.Nodes) == 0 && (own == "" || own == node || s.Place.OnNode() && s.Place.Kind != effect.Node)
 }
 
-// Withheld explains vetoes, naming each reason once.
-func Withheld(vetoes []recovery.Veto) string {
+// Withheld explains vetoes, with one clause for each reason.
+func Withheld(vetoes []recovery.Veto) []string {
 	var reasons []string
 	what := map[string][]string{}
 	for _, v := range vetoes {
@@ -91,9 +91,9 @@ func Withheld(vetoes []recovery.Veto) string {
 		}
 		what[v.Why] = append(what[v.Why], v.What)
 	}
-	var b strings.Builder
+	var clauses []string
 	for _, why := range reasons {
-		b.WriteString("; not suggested: " + strings.Join(what[why], " or ") + ", because " + why)
+		clauses = append(clauses, "not suggested: "+strings.Join(what[why], " or ")+", because "+why)
 	}
-	return b.String()
+	return clauses
 }

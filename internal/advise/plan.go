@@ -1,0 +1,165 @@
+package advise
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/examine"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/origin"
+)
+
+// Narrowing is the purpose of the step that separates the possible causes of a problem.
+const Narrowing = "to narrow it down"
+
+// A Result is the plan for one problem.
+type Result struct {
+	// Options are all steps that apply, in order of preference.
+	Options []advice.Step
+	// Steps are the chosen ones, in the order in which to take them.
+	Steps []advice.Step
+	// Next is the read-only step that best separates the possible causes. It is nil if there is none.
+	Next *advice.Step
+	// Reverted are the changes that an option takes back, and that the diagnosis does not blame.
+	Reverted []origin.Origin
+
+	// Withheld has a clause for each reason why steps are not offered.
+	Withheld []string
+	// NoRepair says why the steps of a confirmed cause include no repair.
+	NoRepair string
+	// LeftTo names the provider of a managed cluster if only it can investigate.
+	LeftTo string
+
+	// Examined and Objects are what the run has read in place of read-only steps.
+	Examined []examine.Examination
+	Objects  []examine.ObjectState
+	// Unread are the commands of the chosen read-only steps whose output the run does not have.
+	Unread []command.Line
+}
+
+// A planner makes the plan for one problem.
+type planner struct {
+	run     Run
+	problem diagnose.Problem
+	// subject is the finding that the steps address, in its situation.
+	subject situation.Situation
+	// check is that of the subject. It may be nil.
+	check *checks.Check
+}
+
+// Plan decides what to do about one problem of a run.
+func Plan(run Run, problem diagnose.Problem) Result {
+	subject := findingToRepair(problem)
+	p := planner{run: run, problem: problem, subject: run.situationOf(subject), check: run.check(subject.Check)}
+	var result Result
+
+	options, vetoes := p.stepsOfCheck(p.subject)
+	options = p.cover(options)
+	origins := run.Origins[diagnose.Hop{Check: problem.Root.Check, Target: problem.Root.Target}]
+	options = p.subject.WithObjectReverted(options, origins, problem.Status())
+	options, result.Reverted = p.subject.WithSettingReverted(options, problem)
+	options = p.subject.WithoutGuess(options, problem)
+	options = p.subject.WithAlarmDisarmed(options, problem)
+	options, tooDangerous := p.withholdDangerous(options)
+	if tooDangerous != "" {
+		result.Withheld = append(result.Withheld, tooDangerous)
+	}
+	result.Withheld = append(result.Withheld, situation.Withheld(vetoes)...)
+
+	result.Options, result.Next = p.withNextLook(options)
+	p.choose(&result)
+	result.NoRepair = p.whyNoRepair(result)
+	if p.subject.IsLeftToProvider(problem) {
+		result.LeftTo = p.subject.At.Kind.Keeper()
+	}
+	return result
+}
+
+// findingToRepair returns the root of a problem. If the root has ended, it returns the first of its remaining effects.
+func findingToRepair(problem diagnose.Problem) checks.Finding {
+	if !problem.Root.Observation.Ended() {
+		return problem.Root
+	}
+	all := problem.Findings()
+	return all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
+}
+
+// stepsOfCheck returns the steps that the subject's check offers for one of its findings.
+func (p planner) stepsOfCheck(x situation.Situation) ([]advice.Step, []recovery.Veto) {
+	if p.check == nil {
+		return nil, nil
+	}
+	remedies := p.check.RemediesFor(x.Finding)
+	if !p.run.OwnChecks[p.check.ID] {
+		remedies = slices.Concat(x.Edits(), remedies)
+	}
+	return x.Steps(remedies)
+}
+
+// withNextLook finds the read-only step that best separates the possible causes.
+// If that is a run over SSH, it replaces the options that would check a single node.
+func (p planner) withNextLook(options []advice.Step) ([]advice.Step, *advice.Step) {
+	next, found := p.subject.Next(p.problem, options)
+	overSSH, needsSSH := p.subject.OverSSH(p.problem, next)
+	if !found {
+		return options, nil
+	}
+	if !needsSSH {
+		return options, &next
+	}
+	options = slices.DeleteFunc(options, checksNode)
+	if len(options) == 0 {
+		options = append(options, overSSH)
+	}
+	return options, &overSSH
+}
+
+// choose picks the steps to show from the result's options.
+func (p planner) choose(result *Result) {
+	choice := Choice{
+		Certainty: CertaintyOf(p.problem.Confidence),
+		Options:   result.Options,
+		Verify:    p.verifyStep(),
+		Urgent:    p.problem.Status() == checks.Critical,
+	}
+	if result.Next != nil && len(p.problem.Candidates) > 0 {
+		next := *result.Next
+		next.Purpose = Narrowing
+		choice.Options = slices.Concat([]advice.Step{next}, result.Options)
+	}
+	p.chooseAndExamine(choice, result)
+}
+
+// hostedComponents are those that a provider runs.
+var hostedComponents = []collectors.Component{
+	collectors.APIServer, collectors.Etcd, collectors.Scheduler, collectors.Controllers,
+}
+
+// whyNoRepair explains a plan that has no repair for a confirmed cause. For any other plan it returns "".
+func (p planner) whyNoRepair(result Result) string {
+	if p.problem.Confidence != diagnose.Confirmed || slices.ContainsFunc(result.Steps, isRepair) {
+		return ""
+	}
+	switch kind := p.subject.At.Kind; {
+	case kind.Managed() && slices.Contains(hostedComponents, p.component()):
+		return "only " + kind.Keeper() + " can repair the control plane"
+	case len(result.Withheld) > 0:
+		return "the usual repairs are not safe in this state"
+	}
+	return "this run saw too little to choose one"
+}
+
+// component returns the component that the problem is reported under.
+func (p planner) component() collectors.Component {
+	if c := p.run.check(p.problem.Root.Check); c != nil {
+		return c.Component
+	}
+	return p.problem.Root.Target.Component
+}
+
+func isRepair(s advice.Step) bool { return s.Role == checks.Repair }
