@@ -1,3 +1,5 @@
-// Package live carries out the actions of a plan. It is the only package of
-// ktriage that writes to a cluster.
+// Package live carries out the actions of a remediation's plan, such as an etcd defragmentation.
+//
+// It is not the only code that changes a cluster. The edits of ktriage fix write a node's files and API objects through
+// the packages below internal/maintain.
 package live
