@@ -31,7 +31,8 @@ func label(file string) []byte {
 func (a attributes) apply(f *os.File) error {
 	err := errors.Join(f.Chown(a.UID, a.GID), f.Chmod(a.Mode))
 	if a.Label != nil && !bytes.Equal(a.Label, label(f.Name())) {
-		err = errors.Join(err, os.NewSyscallError("set the SELinux label", unix.Fsetxattr(int(f.Fd()), selinux, a.Label, 0)))
+		labelErr := unix.Fsetxattr(int(f.Fd()), selinux, a.Label, 0)
+		err = errors.Join(err, os.NewSyscallError("set the SELinux label", labelErr))
 	}
 	return err
 }

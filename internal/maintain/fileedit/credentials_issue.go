@@ -18,18 +18,22 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	certutil "k8s.io/client-go/util/cert"
 	"k8s.io/client-go/util/keyutil"
 
 	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// issue returns a new leaf certificate and its key, as PEM. The certificate is valid from the CA's own start, so that it
-// still works if this node's clock turns out to be ahead.
-func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []byte, now time.Time) (cert, key []byte, err error) {
+// issue returns a new leaf certificate and its key, as PEM. The certificate is valid from the CA's own start, so that
+// it still works if this node's clock turns out to be ahead.
+func issue(
+	c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []byte, now time.Time,
+) (cert, key []byte, err error) {
 	caKey := pki.PrivateKey(caKeyPEM)
 	if caKey == nil {
-		return nil, nil, usererr.Hint(fmt.Errorf("this node does not have the key of %s", c.CAPath), "have the certificate issued where that key is")
+		return nil, nil, usererr.Hint(fmt.Errorf("this node does not have the key of %s", c.CAPath),
+			"have the certificate issued where that key is")
 	}
 	ca := pki.Signer(cas, pki.KeyID(caKey.Public()))
 	switch {
@@ -42,9 +46,12 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 	}
 	validity := time.Duration(cmp.Or(r.Days, pki.DefaultDays)) * 24 * time.Hour
 	template := &x509.Certificate{
-		Subject:   pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
-		NotBefore: ca.NotBefore, NotAfter: now.Add(min(validity, ca.NotAfter.Sub(now))),
-		KeyUsage: x509.KeyUsageKeyEncipherment | x509.KeyUsageDigitalSignature, ExtKeyUsage: c.Usages, BasicConstraintsValid: true,
+		Subject:               pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
+		NotBefore:             ca.NotBefore,
+		NotAfter:              now.Add(min(validity, ca.NotAfter.Sub(now))),
+		KeyUsage:              x509.KeyUsageKeyEncipherment | x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:           c.Usages,
+		BasicConstraintsValid: true,
 	}
 	for _, name := range r.Names {
 		if ip := net.ParseIP(name); ip != nil {
@@ -55,7 +62,8 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 			return nil, nil, fmt.Errorf("%q is neither an IP address nor a DNS name", name)
 		}
 	}
-	private, err := newKey(cmp.Or(r.Algorithm, pki.AlgorithmOf(caKey.Public()))) // kubeadm has one encryptionAlgorithm for all keys
+	// kubeadm has one encryptionAlgorithm for all keys.
+	private, err := newKey(cmp.Or(r.Algorithm, pki.AlgorithmOf(caKey.Public())))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -64,12 +72,17 @@ func issue(c pki.Credential, r pki.Request, cas []*x509.Certificate, caKeyPEM []
 		return nil, nil, err
 	}
 	key, err = keyutil.MarshalPrivateKeyToPEM(private)
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), key, err
+	return pem.EncodeToMemory(&pem.Block{Type: certutil.CertificateBlockType, Bytes: der}), key, err
 }
 
-// newKey generates a key of a kind. For a kind that is weaker than kubeadm's, or unknown, it generates kubeadm's default.
+// newKey generates a key of a kind. For a kind that is weaker than kubeadm's, or unknown, it generates kubeadm's
+// default.
 func newKey(algorithm pki.Algorithm) (crypto.Signer, error) {
-	curves := map[pki.Algorithm]elliptic.Curve{"ECDSA-P256": elliptic.P256(), "ECDSA-P384": elliptic.P384(), "ECDSA-P521": elliptic.P521()}
+	curves := map[pki.Algorithm]elliptic.Curve{
+		"ECDSA-P256": elliptic.P256(),
+		"ECDSA-P384": elliptic.P384(),
+		"ECDSA-P521": elliptic.P521(),
+	}
 	if curve, found := curves[algorithm]; found {
 		return ecdsa.GenerateKey(curve, rand.Reader)
 	}
@@ -77,8 +90,8 @@ func newKey(algorithm pki.Algorithm) (crypto.Signer, error) {
 	return rsa.GenerateKey(rand.Reader, cmp.Or(sizes[algorithm], 2048))
 }
 
-// newKubeconfig gives the current context of a kubeconfig its server, CA and certificate. It keeps everything else of a file that
-// can be parsed, such as a proxy-url. Without a certificate, the user refers to the kubelet's PEM file.
+// newKubeconfig gives the current context of a kubeconfig its server, CA and certificate. It keeps everything else of a
+// file that can be parsed, such as a proxy-url. Without a certificate, the user refers to the kubelet's PEM file.
 func newKubeconfig(before []byte, r pki.Request, ca, cert, key []byte, kubeletPEM string) ([]byte, error) {
 	server := "https://" + r.Server
 	if u, err := url.Parse(server); err != nil || r.Server == "" || u.Host != r.Server {
@@ -94,10 +107,14 @@ func newKubeconfig(before []byte, r pki.Request, ca, cert, key []byte, kubeletPE
 		config.Clusters[cluster] = clientcmdapi.NewCluster()
 	}
 	current := config.Contexts[config.CurrentContext]
-	config.Clusters[current.Cluster].Server, config.Clusters[current.Cluster].CertificateAuthorityData = server, ca
+	config.Clusters[current.Cluster].Server = server
+	config.Clusters[current.Cluster].CertificateAuthorityData = ca
 	config.AuthInfos[current.AuthInfo] = &clientcmdapi.AuthInfo{ClientCertificateData: cert, ClientKeyData: key}
 	if cert == nil {
-		config.AuthInfos[current.AuthInfo] = &clientcmdapi.AuthInfo{ClientCertificate: kubeletPEM, ClientKey: kubeletPEM}
+		config.AuthInfos[current.AuthInfo] = &clientcmdapi.AuthInfo{
+			ClientCertificate: kubeletPEM,
+			ClientKey:         kubeletPEM,
+		}
 	}
 	return clientcmd.Write(*config)
 }

@@ -1,46 +1,57 @@
-// Package fileedit edits a static pod manifest, a kubeconfig, the kubelet's configuration, or the systemd service of the
-// kubelet or the container runtime on a kubeadm node, as a target of package txn.
+// Package fileedit edits a static pod manifest, a kubeconfig, the kubelet's configuration, or the systemd service of
+// the kubelet or the container runtime on a kubeadm node, as a target of package txn.
+//
+// # Kinds
+//
+// [Edit] runs the steps that all edits share: it observes the node, looks up the hazards of the changed settings,
+// writes the files and verifies the result. The rest is behind the interface in kind.go, which has one type for each
+// edit.Kind. The files of that type begin with its name, such as manifest.go and manifest_plan.go.
 //
 // # Changes
 //
-// Comments, quotes, order, line endings, mode, owner and SELinux label are preserved. An entry that is removed or replaced
-// loses the comments inside it. For a symbolic link, its target is edited. A flag edit applies to the component's own
-// container. A repeated flag is changed everywhere, but --set-flag refuses a flag whose values accumulate.
+// Comments, quotes, order, line endings, mode, owner and SELinux label are preserved. An entry that is removed or
+// replaced loses the comments inside it. For a symbolic link, its target is edited. A flag edit applies to the
+// component's own container. A repeated flag is changed everywhere, but --set-flag refuses a flag whose values
+// accumulate.
 //
-// If several files define the pod, the edit starts from the one that the kubelet runs, and moves the others out. A rollback
-// puts them back. The exception is a copy of etcd's manifest that would start a new cluster, because it has
+// If several files define the pod, the edit starts from the one that the kubelet runs, and moves the others out. A
+// rollback puts them back. The exception is a copy of etcd's manifest that would start a new cluster, because it has
 // --force-new-cluster or its data directory has no WAL.
 //
 // # Services
 //
-// A flag, directive or variable is changed in the last file that has it: the unit file, a drop-in or an environment file. An
-// override is removed if the value below it is the wanted one, and a drop-in that then sets nothing is moved out. A setting
-// that no file has goes into an environment file, ExecStart, or the drop-in 90-ktriage.conf. A key of the runtime's TOML
-// configuration or of the CNI configuration is changed in place. The result is parsed again, and the edit is refused if
-// another setting has changed. The service is then reloaded and restarted, except after an edit of the CNI configuration alone.
+// A flag, directive or variable is changed in the last file that has it: the unit file, a drop-in or an environment
+// file. An override is removed if the value below it is the wanted one, and a drop-in that then sets nothing is moved
+// out. A setting that no file has goes into an environment file, ExecStart, or the drop-in 90-ktriage.conf. A key of
+// the runtime's TOML configuration or of the CNI configuration is changed in place. The result is parsed again, and the
+// edit is refused if another setting has changed. The service is then reloaded and restarted, except after an edit of
+// the CNI configuration alone.
 //
-// A flag of the kubelet has the guards of the field that it sets. For example, removing --max-pods=200 is a change of maxPods
-// from 200 to the value in the configuration file. The runtime has these guards:
+// A flag of the kubelet has the guards of the field that it sets. For example, removing --max-pods=200 is a change of
+// maxPods from 200 to the value in the configuration file. The runtime has these guards:
 //
-//   - containerd restarts only with KillMode=process. Like the kubelet, it is not restarted into a file that cannot be parsed.
-//   - A key such as root, state or snapshotter changes only while the runtime is down. The present root or state directory
-//     must not hold containers.
+//   - containerd restarts only with KillMode=process. Like the kubelet, it is not restarted into a file that cannot be
+//     parsed.
+//   - A key such as root, state or snapshotter changes only while the runtime is down. The present root or state
+//     directory must not hold containers.
 //
 // # Manifests that are put back
 //
-// A copy replaces a manifest that is missing or cannot be parsed. It must belong to the owner of /etc/kubernetes, and have
-// the minor version of the node's other manifests. A copy of etcd's must lead to the node's most recently written WAL, and
-// have the minor version of that data. A copy must have the flags of the broken file on which data or credentials
-// depend. If the kubelet or the runtime is down, the file is written but not verified.
+// A copy replaces a manifest that is missing or cannot be parsed. It must belong to the owner of /etc/kubernetes, and
+// have the minor version of the node's other manifests. A copy of etcd's must lead to the node's most recently written
+// WAL, and have the minor version of that data. A copy must have the flags of the broken file on which data or
+// credentials depend. If the kubelet or the runtime is down, the file is written but not verified.
 //
 // # Credentials
 //
-// Package pki decides which certificates and kubeconfigs to issue, and with which subject and names. This package signs them
-// with the CA's key on the node, if that CA still has the fingerprint that the diagnosis saw. The preview describes the files, and
-// shows no key. A CA's certificate is put back only if it has signed one of the node's certificates, and its key only if it matches.
+// Package pki decides which certificates and kubeconfigs to issue, and with which subject and names. This package signs
+// them with the CA's key on the node, if that CA still has the fingerprint that the diagnosis saw. The preview
+// describes the files, and shows no key. A CA's certificate is put back only if it has signed one of the node's
+// certificates, and its key only if it matches.
 //
-// A running etcd is not restarted for a leaf certificate, nor a healthy API server for its serving or front-proxy certificate.
-// The components get 90 seconds to recover. If one that was down before stays down, the edit is kept as not verified.
+// A running etcd is not restarted for a leaf certificate, nor a healthy API server for its serving or front-proxy
+// certificate. The components get 90 seconds to recover. If one that was down before stays down, the edit is kept as
+// not verified.
 //
 // # Verification
 //
@@ -49,21 +60,21 @@
 //
 //   - The pod was recreated, or the container or kubelet restarted. A manifest's container has the new arguments.
 //   - It passes its HTTP probes, and the API server accepts an edited kubeconfig.
-//   - What was healthy before still is: the other static pods, the kubelet, the other etcd members, and API access with the
-//     components' kubeconfigs.
+//   - What was healthy before still is: the other static pods, the kubelet, the other etcd members, and API access with
+//     the components' kubeconfigs.
 //
-// If the scheduler or controller manager exits meanwhile, its exited containers are removed once, which ends the kubelet's
-// back-off. Then the exercises that ran just before the edit are repeated (package exercise).
+// If the scheduler or controller manager exits meanwhile, its exited containers are removed once, which ends the
+// kubelet's back-off. Then the exercises that ran just before the edit are repeated (package exercise).
 //
-// The edit fails if the first step times out or the instance exits three times. It also fails if an exercise that passed
-// before keeps failing for 20 seconds, or for 60 if the exercise waits for another component. It is kept, but not verified,
-// in these cases:
+// The edit fails if the first step times out or the instance exits three times. It also fails if an exercise that
+// passed before keeps failing for 20 seconds, or for 60 if the exercise waits for another component. It is kept, but
+// not verified, in these cases:
 //
 //   - No exercise covers a setting, such as a feature gate, or the setting is unknown.
 //   - A limit is lowered, because it may be reached only under load.
 //   - An exercise cannot run, also failed before, or was skipped. For example, the node has no admin.conf.
-//   - The instance cannot become ready because of an earlier fault. For example, etcd was down, or there is a second bad
-//     flag.
+//   - The instance cannot become ready because of an earlier fault. For example, etcd was down, or there is a second
+//     bad flag.
 //   - The timeout passes before an exercise has waited 20 seconds for a controller, the scheduler or the kubelet's
 //     heartbeat.
 //   - A pod of the node that has something to lose ends meanwhile. Pods on other nodes are not watched.
@@ -71,19 +82,20 @@
 // A failed edit is not rolled back, and stays unfinished, in these cases:
 //
 //   - The rollback would cost etcd's quorum, start etcd in a way that is refused, or set a limit below present use.
-//   - The rollback would point the API server or the kubelet at other data, as after the repair of a wrong --etcd-prefix.
-//   - The API server has run with another encryption configuration or minor version. It may have stored objects that the
-//     previous one cannot read.
-//   - A new image of a pod outside the control plane has run with a writable directory of the node. It may have migrated
-//     the data.
+//   - The rollback would point the API server or the kubelet at other data, as after the repair of a wrong
+//     --etcd-prefix.
+//   - The API server has run with another encryption configuration or minor version. It may have stored objects that
+//     the previous one cannot read.
+//   - A new image of a pod outside the control plane has run with a writable directory of the node. It may have
+//     migrated the data.
 //
 // An undo that breaks something which worked before the edit is itself reverted, unless that is unsafe.
 //
 // # Edits that can lose data or pods
 //
-// A table says what a change can destroy, for each flag and kubelet setting of Kubernetes 1.29 to 1.37 and etcd 3.5 to 3.7.
-// Such an edit or undo is refused unless it is seen to be safe. A pod has something to lose if it has no controller, or has
-// files in an emptyDir volume. As with kubectl drain, DaemonSet pods do not count.
+// A table says what a change can destroy, for each flag and kubelet setting of Kubernetes 1.29 to 1.37 and etcd 3.5 to
+// 3.7. Such an edit or undo is refused unless it is seen to be safe. A pod has something to lose if it has no
+// controller, or has files in an emptyDir volume. As with kubectl drain, DaemonSet pods do not count.
 //
 //   - --etcd-servers and --etcd-prefix change only if each new server holds the cluster's current objects under that
 //     prefix.
@@ -94,26 +106,28 @@
 //   - A path that the program overwrites or cleans up, such as podLogsDir, must hold nothing else.
 //   - A new staticPodPath must have the same manifests for the running pods.
 //   - A limit must leave room for present use. That covers etcd's quota, memory limits, maxPods, podsPerCore, eviction
-//     thresholds and reserved resources. Allocatable memory must cover the pods' requests, and their working set plus 25%.
-//   - A static pod's requests must fit in what the node has free, or the kubelet would evict other pods. A limit without a
-//     request counts as a request, so --set-limit keeps the old request when it raises a memory limit.
-//   - A kubelet setting that can reject or evict pods, such as topologyManagerPolicy, changes only if no pod has something
-//     to lose.
+//     thresholds and reserved resources. Allocatable memory must cover the pods' requests, and their working set plus
+//     25%.
+//   - A static pod's requests must fit in what the node has free, or the kubelet would evict other pods. A limit
+//     without a request counts as a request, so --set-limit keeps the old request when it raises a memory limit.
+//   - A kubelet setting that can reject or evict pods, such as topologyManagerPolicy, changes only if no pod has
+//     something to lose.
 //   - A kubelet setting that restarts containers, such as cgroupDriver, changes only if no such pod has restartPolicy
 //     Never.
-//   - A working kubelet restarts only if each such pod still matches the node's labels, which the kubelet checks again at
-//     its start.
-//   - A running static pod is edited only if etcd's data is on a hostPath volume. A pod outside the control plane must have
-//     no files in an emptyDir.
+//   - A working kubelet restarts only if each such pod still matches the node's labels, which the kubelet checks again
+//     at its start.
+//   - A running static pod is edited only if etcd's data is on a hostPath volume. A pod outside the control plane must
+//     have no files in an emptyDir.
 //   - Eviction is made faster, as by --node-eviction-rate, only if all nodes are Ready.
-//   - --use-data moves a sole etcd member to a directory with a database and a WAL, if its data directory is on no volume.
-//   - A few changes are always refused. Examples are --unsafe-no-fsync, --etcd-servers-overrides for more than Events, and
-//     a --node-monitor-grace-period below 20 seconds.
+//   - --use-data moves a sole etcd member to a directory with a database and a WAL, if its data directory is on no
+//     volume.
+//   - A few changes are always refused. Examples are --unsafe-no-fsync, --etcd-servers-overrides for more than Events,
+//     and a --node-monitor-grace-period below 20 seconds.
 //
-// A restart also loads what was changed by hand since the kubelet started, so those changes are checked too. On a worker,
-// only its limits are. A setting on which the kubelet exits is repaired without a drain, because a NotReady node loses all
-// its pods anyway.
+// A restart also loads what was changed by hand since the kubelet started, so those changes are checked too. On a
+// worker, only its limits are. A setting on which the kubelet exits is repaired without a drain, because a NotReady
+// node loses all its pods anyway.
 //
-// The preview only warns of a change that can invalidate credentials, such as a new issuer. The exercises roll it back if
-// present tokens stop working. The preview also warns of a shorter retention, such as a lower --audit-log-maxage.
+// The preview only warns of a change that can invalidate credentials, such as a new issuer. The exercises roll it back
+// if present tokens stop working. The preview also warns of a shorter retention, such as a lower --audit-log-maxage.
 package fileedit

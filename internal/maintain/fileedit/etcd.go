@@ -17,10 +17,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -33,8 +31,10 @@ func checkMember(old, pod *content.Pod) error {
 		return nil
 	}
 	refuse := func(what string) error {
-		return usererr.Hint(fmt.Errorf("%s would change, which could start etcd on other data or in another cluster", what),
-			"to rebuild a member, use ktriage fix etcd-member-replace; to restore a snapshot, ktriage etcd restore-runbook")
+		refusal := fmt.Errorf("%s would change, which could start etcd on other data or in another cluster", what)
+		return usererr.Hint(refusal,
+			"to rebuild a member, use ktriage fix etcd-member-replace; to restore a snapshot, "+
+				"ktriage etcd restore-runbook")
 	}
 	for _, change := range filesettings.Changes(filesettings.OfPod(old), filesettings.OfPod(pod)) {
 		if setup.HazardOf(condition.Etcd, change).Guard == setup.SameMember {
@@ -52,19 +52,21 @@ func changesMinorVersion(old, pod *content.Pod) bool {
 	if old == nil || pod == nil {
 		return false
 	}
-	was, is := kube.ImageMinor(old.Container().Image), kube.ImageMinor(pod.Container().Image)
+	was := kube.ImageMinor(old.Container().Image)
+	is := kube.ImageMinor(pod.Container().Image)
 	return was != 0 && is != 0 && was != is
 }
 
-// checkVersion refuses to move a member that has run to another minor version: once the cluster's version has followed, the
-// previous image refuses the data.
+// checkVersion refuses to move a member that has run to another minor version: once the cluster's version has followed,
+// the previous image refuses the data.
 func checkVersion(old, pod *content.Pod) error {
 	if old.Role() != host.Etcd || !changesMinorVersion(old, pod) {
 		return nil
 	}
-	was, is := kube.ImageMinor(old.Container().Image), kube.ImageMinor(pod.Container().Image)
-	return usererr.Hint(fmt.Errorf("etcd would go from 3.%d to 3.%d, which restoring the manifest cannot undo", was, is),
-		"use kubeadm upgrade, or etcd's downgrade procedure")
+	was := kube.ImageMinor(old.Container().Image)
+	is := kube.ImageMinor(pod.Container().Image)
+	refusal := fmt.Errorf("etcd would go from 3.%d to 3.%d, which restoring the manifest cannot undo", was, is)
+	return usererr.Hint(refusal, "use kubeadm upgrade, or etcd's downgrade procedure")
 }
 
 // setting returns the value that a pod's program gets for a flag.
@@ -73,7 +75,8 @@ func setting(pod *content.Pod, flag string) string { return filesettings.Flags(p
 // storage maps etcd's directories, and the mounts below them, to the node's.
 func storage(pod *content.Pod) map[string]string {
 	dirs := map[string]string{"": pod.Container().WorkingDir}
-	for _, dir := range []string{cmp.Or(setting(pod, "data-dir"), "/"), setting(pod, "wal-dir"), setting(pod, "config-file")} {
+	dataDir := cmp.Or(setting(pod, "data-dir"), "/")
+	for _, dir := range []string{dataDir, setting(pod, "wal-dir"), setting(pod, "config-file")} {
 		for _, m := range pod.Container().VolumeMounts {
 			if path.IsAbs(dir) && kube.IsMounted([]string{dir}, m.MountPath) {
 				dirs[m.MountPath] = pod.OnNode(m.MountPath)
@@ -84,8 +87,8 @@ func storage(pod *content.Pod) map[string]string {
 	return dirs
 }
 
-// checkStart refuses a pod that would start etcd as a new cluster.
-func (n *Node) checkStart(pod *content.Pod) error {
+// checkEtcdStart refuses a pod that would start etcd as a new cluster.
+func (n *Node) checkEtcdStart(pod *content.Pod) error {
 	if pod == nil || pod.Role() != host.Etcd {
 		return nil
 	}
@@ -95,67 +98,19 @@ func (n *Node) checkStart(pod *content.Pod) error {
 	return n.checkData(pod)
 }
 
-// checkEtcd refuses a write after which any etcd of the node could start on other data, or on none.
-func (e *Edit) checkEtcd(v view, d txn.Direction) (err error) {
-	n := e.node
-	switch readers := e.readers(v); {
-	case e.Kind == edit.Manifest:
-		if why := e.WhyFinal(); why != "" && d == txn.Back {
-			return errors.New(why)
-		}
-		err = n.checkStart(e.pod(d))
-		for _, it := range e.Entry.Items {
-			if copied, _ := content.ParsePod(it.Before); d == txn.Back && it.Name != e.Running && !e.staysOut(it) { // the kubelet may run any copy
-				err = cmp.Or(err, n.checkStart(copied))
-			}
-		}
-		if from, to := e.pod(!d), e.pod(d); d == txn.Back && from != nil && to != nil && (e.undo || e.served) {
-			err = cmp.Or(err, checkVersion(from, to))
-		}
-	case slices.Contains(readers, kubelet) || e.restartsRuntime():
-		dir := n.manifests
-		if e.Kind == edit.KubeletConfig {
-			dir = path.Clean(cmp.Or(host.Setting(e.effective(d), "staticPodPath"), dir))
-		} else if e.args != nil {
-			dir = path.Clean(cmp.Or(e.kubeletValue(d, "staticPodPath"), dir))
-		}
-		// A restore only brings back the kubelet or runtime that was starting these pods before the edit.
-		revives := !v[readers[0]].ok() && (d == txn.Forward || !slices.Contains(e.Healthy, readers[0]))
-		// A service that runs may still fail to start pods, which its edit is meant to repair.
-		revives = revives || (e.Kind == edit.Service && d == txn.Forward)
-		files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
-		for _, m := range files {
-			if m.pod == nil {
-				continue
-			}
-			in := v[m.pod.Name]
-			if e.restartsPods() || !in.running && revives {
-				err = cmp.Or(err, n.checkStart(m.pod))
-			}
-			if dir != n.manifests && in.pod != nil {
-				err = cmp.Or(err, checkMember(in.pod, m.pod), checkVersion(in.pod, m.pod))
-			}
-		}
-	}
-	return err
-}
-
-// staysOut reports whether a restore leaves out a removed copy, because it could start etcd as a new cluster.
-func (e *Edit) staysOut(it journal.Item) bool {
-	copied, _ := content.ParsePod(it.Before)
-	return it.After == "" && it.Name != e.Running && e.node.checkStart(copied) != nil
-}
-
 // checkData refuses to start a member that would found a new, empty cluster.
 func (n *Node) checkData(pod *content.Pod) error {
 	dir := pod.OnNode(cmp.Or(setting(pod, "wal-dir"), path.Join(setting(pod, "data-dir"), "member/wal")))
 	files, err := os.ReadDir(n.resolve(dir))
 	hasWAL := slices.ContainsFunc(files, isWAL)
-	if dir == "" || hasWAL || err != nil && !errors.Is(err, fs.ErrNotExist) || setting(pod, "initial-cluster-state") == "existing" {
+	isUnknown := dir == "" || (err != nil && !errors.Is(err, fs.ErrNotExist))
+	joinsCluster := setting(pod, "initial-cluster-state") == "existing"
+	if hasWAL || isUnknown || joinsCluster {
 		return nil
 	}
-	return usererr.Hint(fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file", pod.Name, dir),
-		"ktriage doctor on this node shows how to recover the member")
+	refusal := fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file",
+		pod.Name, dir)
+	return usererr.Hint(refusal, "ktriage doctor on this node shows how to recover the member")
 }
 
 func isWAL(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" }
@@ -174,7 +129,8 @@ func (m member) label(pod *content.Pod) string {
 
 // asPeer returns a transport with the member's peer certificate, which kubeadm also makes valid for clients.
 func (n *Node) asPeer(pod *content.Pod) http.RoundTripper {
-	pair, err := tls.LoadX509KeyPair(n.resolve(pod.OnNode(setting(pod, "peer-cert-file"))), n.resolve(pod.OnNode(setting(pod, "peer-key-file"))))
+	file := func(flag string) string { return n.resolve(pod.OnNode(setting(pod, flag))) }
+	pair, err := tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
 	if err != nil {
 		return direct(nil)
 	}
@@ -238,15 +194,22 @@ func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.
 	switch {
 	case good > voters/2:
 		return fmt.Sprintf("etcd keeps quorum: %d of %d voting members are healthy without this one", good, voters), nil
-	// Members that all seem down beside a passing probe may only refuse our certificate. An edit has shown that they do not.
+	// Members that all seem down beside a passing probe may only refuse our certificate. An edit has shown that they do
+	// not.
 	case good == 0 && (!in.ok() || d == txn.Back) && !slices.ContainsFunc(members, healthy):
 		return "etcd has no healthy member, so the restart costs no quorum", nil
 	case len(bad) > 0:
-		return "", usererr.Hint(fmt.Errorf("%w: of %d voting members, %s not healthy",
-			errCostsQuorum, voters, strings.Join(bad, " and ")+map[bool]string{true: " is", false: " are"}[len(bad) == 1]), "repair that first; ktriage etcd status shows the members")
+		verb := "are"
+		if len(bad) == 1 {
+			verb = "is"
+		}
+		err := fmt.Errorf("%w: of %d voting members, %s %s not healthy",
+			errCostsQuorum, voters, strings.Join(bad, " and "), verb)
+		return "", usererr.Hint(err, "repair that first; ktriage etcd status shows the members")
 	case !allowSmall:
-		return "", usererr.Hint(fmt.Errorf("etcd has fewer than three voting members (%d), so it is down while this one restarts", voters),
-			"add --allow-single-member to accept that")
+		refusal := fmt.Errorf("etcd has fewer than three voting members (%d), "+
+			"so it is down while this one restarts", voters)
+		return "", usererr.Hint(refusal, "add --allow-single-member to accept that")
 	}
 	return "WARNING: etcd, and so the Kubernetes API, is down until this member is back", nil
 }

@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -26,40 +25,66 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// exercisePlan returns how a write is verified. Going back, it expects no more than worked before the edit.
-func (e *Edit) exercisePlan(d txn.Direction) (plan exercise.Plan) {
+// exerciseNeeds is what a kind adds to the exercises of the changed settings. The zero value adds nothing.
+type exerciseNeeds struct {
+	// isRepair says that each reader must show its main functions, even if it was healthy before.
+	isRepair bool
+	// repaired, if set, is the program whose main functions stand for those of the readers.
+	repaired host.Role
+	// isOutage says that the exercises are bound to fail, even if the readers are healthy.
+	isOutage bool
+	// unseen says what the required exercises cannot show.
+	unseen string
+	// etcdMember is the pod that the exercises of etcd ask. It may be nil.
+	etcdMember *content.Pod
+}
+
+// exercisePlan returns how a write is verified.
+func (e *Edit) exercisePlan(d txn.Direction) exercise.Plan {
 	if d == txn.Back {
-		// Which instance leads is a matter of chance.
-		plan.Required = slices.DeleteFunc(slices.Clone(e.Worked), func(name exercise.Name) bool { return name == setup.TryLeadership })
-		if e.undo && !e.unfinished { // the cluster has moved on, and an older journal lists no exercises
-			for _, reader := range e.readers(e.before) {
-				plan.Watched = append(plan.Watched, exercise.For(e.before.role(reader), e.changes(d)).Names()...)
-			}
-		}
-		return plan.Without(e.node.Skip)
+		return e.exercisesOfRestore().Without(e.node.Skip)
 	}
+	return e.exercisesOfEdit().Without(e.node.Skip)
+}
+
+// exercisesOfRestore expects no more than worked before the edit.
+func (e *Edit) exercisesOfRestore() (plan exercise.Plan) {
+	// Which instance leads is a matter of chance.
+	isLeadership := func(name exercise.Name) bool { return name == setup.TryLeadership }
+	plan.Required = slices.DeleteFunc(slices.Clone(e.worked), isLeadership)
+	if e.isUndo && !e.isUnfinished { // the cluster has moved on, and an older journal lists no exercises
+		for _, reader := range e.kind.readers(e.before) {
+			ofReader := exercise.For(e.before.role(reader), e.kind.changes(txn.Back))
+			plan.Watched = append(plan.Watched, ofReader.Names()...)
+		}
+	}
+	return plan
+}
+
+func (e *Edit) exercisesOfEdit() (plan exercise.Plan) {
+	needs := e.kind.exerciseNeeds(e.before, txn.Forward)
 	// Nothing depends on a flag that the program does not have.
-	changes := slices.DeleteFunc(e.changes(d), func(c setup.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag })
-	for _, reader := range e.readers(e.before) {
-		plan = plan.Join(exercise.For(e.before.role(reader), changes))
-		if e.Kind == edit.Service { // no table covers a unit's settings, so the node must show that it runs pods
-			plan = plan.Join(exercise.ForRepair(host.Kubelet))
-		} else if !e.before[reader].ok() || e.Kind == edit.Credentials || (e.Kind == edit.Manifest && e.pod(txn.Back) == nil) {
-			plan = plan.Join(exercise.ForRepair(e.before.role(reader)))
+	removesUnknownFlag := func(c setup.Change) bool { return c.To == "" && c.Setting == "--"+e.unknownFlag }
+	changes := slices.DeleteFunc(e.kind.changes(txn.Forward), removesUnknownFlag)
+	for _, reader := range e.kind.readers(e.before) {
+		role := e.before.role(reader)
+		plan = plan.Join(exercise.For(role, changes))
+		if needs.isRepair || !e.before[reader].ok() {
+			plan = plan.Join(exercise.ForRepair(cmp.Or(needs.repaired, role)))
 		}
 	}
 	for _, change := range changes {
-		if source := e.overriddenBy(change); source != "" {
+		if source := e.kind.overriddenBy(change); source != "" {
 			plan.Unseen = append(plan.Unseen, fmt.Sprintf("%s overrides %s", source, change.Setting))
 		}
 	}
-	if e.Main == e.node.kubeconfigOf(exercise.Admin) {
+	if e.mainFile == e.node.kubeconfigOf(exercise.Admin) {
 		plan.Required = append(plan.Required, setup.TryRead)
 	}
-	if e.before.role(e.Pod) == host.Etcd && len(plan.Required) > 0 && !storesIn(e.before.apiServer(), e.pod(d)) {
-		plan.Unseen = append(plan.Unseen, "no API server on this node stores its objects through this etcd member alone")
+	if needs.unseen != "" && len(plan.Required) > 0 {
+		plan.Unseen = append(plan.Unseen, needs.unseen)
 	}
-	return plan.Without(e.node.Skip)
+	return plan
 }
 
 func (v view) role(name string) host.Role {
@@ -99,10 +124,6 @@ func storesIn(apiServer, member *content.Pod) bool {
 	})
 }
 
-func (e *Edit) readersAreHealthy(v view) bool {
-	return !slices.ContainsFunc(e.readers(v), func(name string) bool { return !v[name].ok() })
-}
-
 // Baseline implements txn.Exerciser.
 func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	e.began = time.Now()
@@ -114,15 +135,15 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	}
 	// A repair does not wait for exercises that are bound to fail.
 	isDown := !e.readersAreHealthy(e.before) && !e.readersAreHealthy(e.observe(ctx, d))
-	if isDown || e.unfinished || slices.ContainsFunc(e.Awaited, func(name string) bool { return !e.before[name].ok() }) {
+	if isDown || e.isUnfinished || e.kind.exerciseNeeds(e.before, d).isOutage {
 		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != setup.TryRunningPods })
 	}
 	if len(names) > 0 && e.node.Note != nil {
 		e.node.Note("checking what works before the change")
 	}
-	worked := e.session.Baseline(ctx, e.target(ctx, !d, e.before), names)
+	worked := e.session.Baseline(ctx, e.exerciseTarget(ctx, !d, e.before), names)
 	if d == txn.Forward {
-		e.Worked = worked
+		e.worked = worked
 	}
 }
 
@@ -131,17 +152,15 @@ func (e *Edit) Exercised() []string { return e.working }
 
 // verifyFunctions exercises processes that have been healthy since a time.
 func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, since time.Time) error {
-	if e.Kind == edit.KubeletConfig && len(e.node.kubeletArgs) == 0 { // it was down, so its flags were not known
-		e.node.kubeletArgs = Inspect(string(e.node.root)).kubeletArgs
+	if e.isUndo && !e.readersAreHealthy(v) {
+		return notVerified(strings.Join(e.kind.readers(v), ", ") + " is not healthy, as before the edit")
 	}
-	if e.undo && !e.readersAreHealthy(v) {
-		return notVerified(strings.Join(e.readers(v), ", ") + " is not healthy, as before the edit")
-	}
-	verdict := e.session.Verify(ctx, e.target(ctx, d, v), e.exercisePlan(d), since)
+	verdict := e.session.Verify(ctx, e.exerciseTarget(ctx, d, v), e.exercisePlan(d), since)
 	e.working = verdict.Working
 	switch {
 	case verdict.Regression != nil:
-		return usererr.Hint(verdict.Regression, "if that is intended, add --skip-exercise="+string(verdict.Regression.Name))
+		return usererr.Hint(verdict.Regression,
+			"if that is intended, add --skip-exercise="+string(verdict.Regression.Name))
 	case len(verdict.Unverified) > 0:
 		return notVerified(verdict.Unverified...)
 	}
@@ -152,22 +171,26 @@ func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, sin
 func (e *Edit) api(ctx context.Context) exercise.Target {
 	n := e.node
 	sandboxes, _ := n.sandboxes(ctx) // the host name is the default
-	return exercise.Target{Node: n.nodeName(sandboxes), Hostname: n.found.Name, Kubeconfig: n.identity, PodTokens: e.podTokens}
+	return exercise.Target{
+		Node:       n.nodeName(sandboxes),
+		Hostname:   n.found.Name,
+		Kubeconfig: n.identity,
+		PodTokens:  e.podTokens,
+	}
 }
 
-// target describes the node with the content of a direction, of which v is a view.
-func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Target {
+// exerciseTarget describes the node with the content of a direction, of which v is a view.
+func (e *Edit) exerciseTarget(ctx context.Context, d txn.Direction, v view) exercise.Target {
 	n := e.node
 	t := e.api(ctx)
-	t.IsLocal, t.ClusterDomain = n.root == "", e.kubeletValue(d, "clusterDomain")
-	t.ClusterDNS = strings.FieldsFunc(e.kubeletValue(d, "clusterDNS"), func(r rune) bool { return r == ',' })
-	member := e.pod(d)
-	if e.Kind == edit.Credentials {
-		member = v[string(host.Etcd)].pod
-	}
+	config := e.kind.kubeletSetup()
+	t.IsLocal = n.root == ""
+	t.ClusterDomain = config.value(d, "clusterDomain")
+	t.ClusterDNS = strings.FieldsFunc(config.value(d, "clusterDNS"), func(r rune) bool { return r == ',' })
+	member := e.kind.exerciseNeeds(v, d).etcdMember
 	t.EtcdAlarms = func(ctx context.Context) error { return n.etcdAlarms(ctx, member) }
 	t.EtcdPeers = func(ctx context.Context) error { return n.etcdPeers(ctx, member) }
-	for _, reader := range e.readers(v) {
+	for _, reader := range e.kind.readers(v) {
 		switch role := v.role(reader); role {
 		case host.APIServer, host.Etcd:
 			t.APIServer, t.Advertised = addressesOf(v.apiServer())
@@ -180,12 +203,14 @@ func (e *Edit) target(ctx context.Context, d txn.Direction, v view) exercise.Tar
 	return t
 }
 
-// addressesOf returns where an API server listens, and what it advertises. The latter can be a virtual IP of another node.
+// addressesOf returns where an API server listens, and what it advertises. The latter can be a virtual IP of another
+// node.
 func addressesOf(apiServer *content.Pod) (local, advertised string) {
 	if apiServer == nil {
 		return "", ""
 	}
-	bound, port := net.ParseIP(apiServer.Flag("bind-address")), cmp.Or(apiServer.Flag("secure-port"), "6443")
+	bound := net.ParseIP(apiServer.Flag("bind-address"))
+	port := cmp.Or(apiServer.Flag("secure-port"), "6443")
 	if bound == nil || bound.IsUnspecified() {
 		bound = net.IPv4(127, 0, 0, 1)
 	}
@@ -213,12 +238,14 @@ func (n *Node) identity(identity exercise.Identity) (*rest.Config, error) {
 // maxTokens bounds the TokenReviews of one attempt.
 const maxTokens = 10
 
-// podTokens reads the tokens of the oldest running pods, except those that the kubelet has renewed since the edit began.
+// podTokens reads the tokens of the oldest running pods, except those that the kubelet has renewed since the edit
+// began.
 func (e *Edit) podTokens(ctx context.Context) (map[string]string, error) {
 	sandboxes, err := e.node.sandboxes(ctx)
 	tokens := map[string]string{}
 	for _, pod := range slices.Backward(sandboxes) {
-		volumes := e.node.root.Path(path.Join(e.node.kubeletRoot(), "pods", path.Base(pod.UID), "volumes/kubernetes.io~projected"))
+		podDir := path.Join(e.node.kubeletRoot(), "pods", path.Base(pod.UID))
+		volumes := e.node.root.Path(path.Join(podDir, "volumes/kubernetes.io~projected"))
 		files, _ := filepath.Glob(filepath.Join(volumes, "kube-api-access-*", "token"))
 		if len(files) == 0 || len(tokens) == maxTokens {
 			continue

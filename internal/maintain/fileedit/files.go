@@ -8,7 +8,6 @@ import (
 	"path"
 	"path/filepath"
 
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
@@ -77,18 +76,15 @@ func (n *Node) attributes(file string) (attributes, error) {
 }
 
 // newAttributes returns those of a file that an edit creates. It gets the SELinux label of its directory.
-func (n *Node) newAttributes(kind edit.Kind) (attributes, error) {
+func (n *Node) newAttributes(mode fs.FileMode) (attributes, error) {
 	etc, err := attributesOf(n.resolve("/etc"))
-	a := attributes{Mode: 0o644, UID: etc.UID, GID: etc.GID}
-	if kind == edit.Manifest {
-		a.Mode = 0o600 // as kubeadm's
-	}
-	return a, err
+	return attributes{Mode: mode, UID: etc.UID, GID: etc.GID}, err
 }
 
 // write replaces a file, or the target of a link. Nil content removes the name, and a removed name returns with saved.
 func (n *Node) write(file string, content []byte, saved attributes) error {
-	name, a := n.root.Path(file), saved
+	name := n.root.Path(file)
+	a := saved
 	var err error
 	switch exists := n.root.Exists(file); {
 	case content == nil && !exists:

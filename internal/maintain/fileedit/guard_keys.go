@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -32,8 +31,8 @@ type decrypter struct{ label, secret string }
 
 var unencrypted = decrypter{label: "the identity provider"}
 
-// decrypters returns what can read a resource, which may be a wildcard. As in k8s.io/apiserver's encryptionconfig, the entries
-// that name the resource count, or else those of its group, or else those of all groups.
+// decrypters returns what can read a resource, which may be a wildcard. As in k8s.io/apiserver's encryptionconfig, the
+// entries that name the resource count, or else those of its group, or else those of all groups.
 func (c encryptionConfig) decrypters(resource string) (all []decrypter) {
 	_, group, _ := strings.Cut(resource, ".")
 	for _, pattern := range []string{resource, "*." + group, "*.*"} {
@@ -48,7 +47,8 @@ func (c encryptionConfig) decrypters(resource string) (all []decrypter) {
 					case kind == "identity":
 						all = append(all, unencrypted)
 					case kind == "kms":
-						all = append(all, decrypter{"the KMS provider " + p.Name, strings.TrimPrefix(p.APIVersion, "v1")})
+						version := strings.TrimPrefix(p.APIVersion, "v1")
+						all = append(all, decrypter{"the KMS provider " + p.Name, version})
 					default:
 						for _, key := range p.Keys {
 							all = append(all, decrypter{fmt.Sprintf("the %s key %s", kind, key.Name), key.Secret})
@@ -70,7 +70,8 @@ func (n *Node) encryptionConfigOf(apiServer *content.Pod) (config encryptionConf
 		return config, true
 	}
 	text, err := n.read(apiServer.OnNode(file))
-	return config, err == nil && yaml.Unmarshal(text, &config) == nil && len(config.Resources) > 0 && config.hasValidKeys()
+	isParsed := err == nil && yaml.Unmarshal(text, &config) == nil
+	return config, isParsed && len(config.Resources) > 0 && config.hasValidKeys()
 }
 
 // hasValidKeys is false for a file with which no API server can have started.
@@ -79,7 +80,8 @@ func (c encryptionConfig) hasValidKeys() bool {
 		for _, provider := range entry.Providers {
 			for _, p := range provider {
 				for i := 0; p != nil && i < len(p.Keys); i++ {
-					if key, err := base64.StdEncoding.DecodeString(p.Keys[i].Secret); err != nil || !slices.Contains([]int{16, 24, 32}, len(key)) {
+					key, err := base64.StdEncoding.DecodeString(p.Keys[i].Secret)
+					if err != nil || !slices.Contains([]int{16, 24, 32}, len(key)) {
 						return false
 					}
 				}
@@ -90,29 +92,32 @@ func (c encryptionConfig) hasValidKeys() bool {
 }
 
 // checkKeepsKeys requires every provider and key of the present encryption configuration in the new one.
-func (e *Edit) checkKeepsKeys(ctx context.Context, d txn.Direction) error {
-	present, knowsPresent := e.node.encryptionConfigOf(e.comparedPod(!d))
-	next, starts := e.node.encryptionConfigOf(e.comparedPod(d))
+func (e *Edit) checkKeepsKeys(ctx context.Context, from, to *content.Pod) error {
+	present, knowsPresent := e.node.encryptionConfigOf(from)
+	next, starts := e.node.encryptionConfigOf(to)
 	switch {
 	case !starts: // so it writes nothing
 		return nil
 	case !knowsPresent && (len(next.Resources) == 0 || e.readersAreHealthy(e.before)):
-		return usererr.Hint(errors.New("the present keys cannot be read"), "restore that file first; the running process may hold the only copy of its content")
+		return usererr.Hint(errors.New("the present keys cannot be read"), restoreFirst)
 	case !knowsPresent: // the repair of a wrong path
 		return nil
 	}
-	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, e.comparedPod(d))
+	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, to)
 	for _, entry := range slices.Concat(present.Resources, next.Resources) {
 		for _, resource := range entry.Resources {
 			kept := next.decrypters(resource)
 			for _, needed := range present.decrypters(resource) {
 				if !slices.Contains(kept, needed) {
 					return usererr.Hint(fmt.Errorf("%s would lose %s", resource, needed.label),
-						"keep it in the new file, after the others; remove it by hand once every object has been written again")
+						"keep it in the new file, after the others; "+
+							"remove it by hand once every object has been written again")
 				}
 			}
 			if writer := kept[0]; hasReplicas && !slices.Contains(present.decrypters(resource), writer) {
-				return usererr.Hint(fmt.Errorf("the other API servers may be unable to read the %s that are written with %s", resource, writer.label),
+				refusal := fmt.Errorf("the other API servers may be unable to read the %s that are written "+
+					"with %s", resource, writer.label)
+				return usererr.Hint(refusal,
 					"add it in second place on every node, then move it to first place in another edit")
 			}
 		}

@@ -36,7 +36,8 @@ var configurationFlags = map[host.Role]map[string]string{
 // maxConfigurationSize keeps logs and etcd snapshots from being read.
 const maxConfigurationSize = 256 << 10
 
-// checkNoNewerConfiguration refuses a copy of a manifest that lacks the flag for a configuration file which was written after it.
+// checkNoNewerConfiguration refuses a copy of a manifest that lacks the flag for a configuration file which was written
+// after it.
 // The lost manifest has probably named that file.
 func (n *Node) checkNoNewerConfiguration(pod *content.Pod, saved time.Time) error {
 	files := os.DirFS(n.resolve(unfinished.ConfigDir))
@@ -67,12 +68,14 @@ func (n *Node) checkReadsSecrets(ctx context.Context, apiServer *content.Pod) er
 		return nil
 	}
 	return usererr.Hint(fmt.Errorf("etcd has Secrets that are encrypted with %s, which the new manifest lacks", label),
-		"write the manifest by hand, with --"+encryption+" and a mount for that file; to find it: grep -rl EncryptionConfiguration /etc")
+		"write the manifest by hand, with --"+encryption+" and a mount for that file; to find it: "+
+			"grep -rl EncryptionConfiguration /etc")
 }
 
 // newestSecret returns the stored form of the Secret that was written last, or nil.
 func (s store) newestSecret(ctx context.Context) (value []byte) {
-	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error { // etcd may be down for a reason of its own
+	// etcd may be down for a reason of its own.
+	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error {
 		reply, err := client.Get(ctx, path.Join(s.prefix, "secrets")+"/", clientv3.WithLastRev()...)
 		if err == nil && len(reply.Kvs) > 0 {
 			value = reply.Kvs[0].Value

@@ -4,14 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
-	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/live/cri"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -51,46 +46,6 @@ func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
 	return !e.before[kubelet].ok() && restore.ErrorNames(errorIn(e.node.kubeletLog(ctx)), change)
 }
 
-// checkRestart refuses a restart that loses something whichever setting changes.
-func (e *Edit) checkRestart(ctx context.Context, d txn.Direction) error {
-	switch reader := e.before[e.Entry.Program]; {
-	case d == txn.Forward && e.before.role(e.Pod) == host.APIServer && (!e.before[e.Pod].ok() || e.pod(!d) == nil):
-		if e.replacesUnloadable(d) {
-			if err := e.node.checkReadsSecrets(ctx, e.pod(d)); err != nil {
-				return err
-			}
-		}
-		return e.checkStoreBeforeStart(ctx, e.node.storeOf(e.pod(d)))
-	case d == txn.Forward && e.Kind == edit.ComponentConfig && reader.pod != nil && reader.pod.Role() == host.APIServer && !reader.ok():
-		return e.checkStoreBeforeStart(ctx, e.node.storeOf(reader.pod))
-	case e.Kind == edit.Manifest && e.before[e.Pod].running && !same(e.pod(d), e.pod(!d)):
-		return e.checkLocalData(ctx)
-	case e.restartsKubelet() && e.before[kubelet].ok():
-		return e.checkReadmission(ctx)
-	}
-	return nil
-}
-
-// checkLocalData refuses to replace a static pod that keeps data in itself. A changed manifest is a new pod with new emptyDir volumes.
-func (e *Edit) checkLocalData(ctx context.Context) error {
-	const hint = "move that data to a hostPath volume first"
-	running := e.before[e.Pod]
-	switch pod := running.pod; pod.Role() {
-	case host.Etcd:
-		if keepsDataInContainer(pod) && !e.UsesData {
-			return usererr.Hint(fmt.Errorf("the data directory of %s is not on a hostPath volume, so a new pod would start without it", e.Pod), hint)
-		}
-	case "":
-		sandboxes, _ := e.node.sandboxes(ctx) // guard refuses an edit without the runtime
-		if i := slices.IndexFunc(sandboxes, func(s cri.Sandbox) bool { return s.ID == running.sandbox }); i >= 0 {
-			if volumes := e.node.usedEmptyDirs(sandboxes[i].UID); len(volumes) > 0 {
-				return usererr.Hint(fmt.Errorf("a new pod of %s would lose the files in the emptyDir volume %s", e.Pod, strings.Join(volumes, ", ")), hint)
-			}
-		}
-	}
-	return nil
-}
-
 // checkReadmission finds pods that run only because they were admitted before the node's labels changed.
 func (e *Edit) checkReadmission(ctx context.Context) error {
 	node, err := e.api(ctx).NodeObject(ctx)
@@ -106,7 +61,8 @@ func (e *Edit) checkReadmission(ctx context.Context) error {
 		return matches
 	})
 	if err := refuseStakes(pods, "restore the node's labels, or save that data and delete the pod first"); err != nil {
-		return fmt.Errorf("a restarted kubelet terminates the pods whose node selector or affinity no longer matches the node: %w", err)
+		return fmt.Errorf("a restarted kubelet terminates the pods whose node selector or affinity no longer matches "+
+			"the node: %w", err)
 	}
 	return nil
 }

@@ -51,8 +51,13 @@ func (n *Node) storeOf(apiServer *content.Pod) store {
 		prefix = setup.Unset(condition.APIServer, "etcd-prefix")
 	}
 	return store{
-		servers: strings.FieldsFunc(flags["etcd-servers"], func(r rune) bool { return r == ',' }), prefix: path.Join("/", prefix),
-		tls: transport.TLSInfo{TrustedCAFile: file("etcd-cafile"), CertFile: file("etcd-certfile"), KeyFile: file("etcd-keyfile")},
+		servers: strings.FieldsFunc(flags["etcd-servers"], func(r rune) bool { return r == ',' }),
+		prefix:  path.Join("/", prefix),
+		tls: transport.TLSInfo{
+			TrustedCAFile: file("etcd-cafile"),
+			CertFile:      file("etcd-certfile"),
+			KeyFile:       file("etcd-keyfile"),
+		},
 	}
 }
 
@@ -74,7 +79,8 @@ func (s store) read(ctx context.Context, f func(context.Context, *clientv3.Clien
 	return f(ctx, client)
 }
 
-// A witness is an object that the cluster's store must hold. etcd's cluster ID would not do: a member that restarts empty keeps it.
+// A witness is an object that the cluster's store must hold. etcd's cluster ID would not do: a member that restarts
+// empty keeps it.
 type witness struct {
 	key      string // below the prefix
 	revision int64  // at which it was written; 0 for any
@@ -87,7 +93,8 @@ func (s store) holds(ctx context.Context, witnesses []witness) error {
 		for _, w := range witnesses {
 			key := path.Join(s.prefix, w.key)
 			reply, err := kv.Get(ctx, key)
-			if err == nil && w.revision > 0 && reply.Count > 0 && reply.Kvs[0].ModRevision > w.revision { // it was written again meanwhile
+			isRewritten := err == nil && w.revision > 0 && reply.Count > 0 && reply.Kvs[0].ModRevision > w.revision
+			if isRewritten {
 				reply, err = kv.Get(ctx, key, clientv3.WithRev(w.revision))
 			}
 			switch {
@@ -109,7 +116,9 @@ func (s store) holds(ctx context.Context, witnesses []witness) error {
 }
 
 // userResources are empty in a store that an API server has just initialised.
-var userResources = []string{"deployments", "daemonsets", "statefulsets", "secrets", "persistentvolumes", "apiextensions.k8s.io"}
+var userResources = []string{
+	"deployments", "daemonsets", "statefulsets", "secrets", "persistentvolumes", "apiextensions.k8s.io",
+}
 
 // latestWitness returns the Lease that was renewed last, which tells a store from a restored copy of it.
 // It returns none for a store that nobody has used, such as one under a mistyped prefix.
@@ -128,7 +137,8 @@ func (s store) latestWitness(ctx context.Context) (latest []witness, err error) 
 				return err
 			}
 			for _, stored := range slices.Concat(leases.Kvs, reply.Kvs) {
-				latest = append(latest, witness{strings.TrimPrefix(string(stored.Key), s.prefix), stored.ModRevision, stored.Value})
+				key := strings.TrimPrefix(string(stored.Key), s.prefix)
+				latest = append(latest, witness{key, stored.ModRevision, stored.Value})
 			}
 			break
 		}
@@ -137,8 +147,8 @@ func (s store) latestWitness(ctx context.Context) (latest []witness, err error) 
 	return latest, err
 }
 
-// witnesses takes the best evidence of the cluster's current objects that is left: the store in use, another API server,
-// or what runs on the node.
+// witnesses takes the best evidence of the cluster's current objects that is left: the store in use, another API
+// server, or what runs on the node.
 func (e *Edit) witnesses(ctx context.Context, present store, isOwnMember bool) ([]witness, error) {
 	latest, err := present.latestWitness(ctx)
 	if len(latest) > 0 {
@@ -148,7 +158,8 @@ func (e *Edit) witnesses(ctx context.Context, present store, isOwnMember bool) (
 	if err != nil {
 		if lease, err := api.NodeLease(ctx); err == nil && lease.UID != "" {
 			revision, err := strconv.ParseInt(lease.ResourceVersion, 10, 64)
-			return []witness{{path.Join("leases", corev1.NamespaceNodeLease, api.Node), revision, []byte(lease.UID)}}, err
+			key := path.Join("leases", corev1.NamespaceNodeLease, api.Node)
+			return []witness{{key, revision, []byte(lease.UID)}}, err
 		}
 	}
 	all := []witness{{key: path.Join("minions", api.Node)}}
@@ -165,11 +176,14 @@ func (e *Edit) witnesses(ctx context.Context, present store, isOwnMember bool) (
 }
 
 // checkSameStore reads each new etcd server as the API server would, and requires the cluster's objects there.
-func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
-	from, to := e.comparedPod(!d), e.comparedPod(d)
-	present, next := e.node.storeOf(from), e.node.storeOf(to)
+func (e *Edit) checkSameStore(ctx context.Context, from, to *content.Pod, d txn.Direction) error {
+	present := e.node.storeOf(from)
+	next := e.node.storeOf(to)
 	keepsPrefix := present.prefix == next.prefix
-	added := slices.DeleteFunc(slices.Clone(next.servers), func(server string) bool { return keepsPrefix && slices.Contains(present.servers, server) })
+	added := next.servers
+	if keepsPrefix {
+		added = without(added, present.servers)
+	}
 	if len(added) == 0 {
 		return nil
 	}
@@ -184,9 +198,11 @@ func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
 		next.servers = []string{server}
 		switch err := next.holds(ctx, witnesses); {
 		case errors.Is(err, errOtherData):
-			return usererr.Hint(fmt.Errorf("%s %w", server, err), "check the value; to move a cluster to other data, follow ktriage etcd restore-runbook")
+			return usererr.Hint(fmt.Errorf("%s %w", server, err),
+				"check the value; to move a cluster to other data, follow ktriage etcd restore-runbook")
 		case err != nil && !isRepair && d == txn.Forward:
-			return usererr.Hint(fmt.Errorf("%s %w", server, err), "check the address, and that etcd runs there and accepts the API server's certificate")
+			return usererr.Hint(fmt.Errorf("%s %w", server, err),
+				"check the address, and that etcd runs there and accepts the API server's certificate")
 		}
 	}
 	return nil
@@ -195,23 +211,26 @@ func (e *Edit) checkSameStore(ctx context.Context, d txn.Direction) error {
 // checkStoreBeforeStart is for the repair of an API server that has not run with its manifest. That may have a wrong
 // prefix as well, or etcd may have lost its data.
 func (e *Edit) checkStoreBeforeStart(ctx context.Context, s store) error {
-	sandboxes, _ := e.node.sandboxes(ctx) // guard refuses an edit without the runtime
+	sandboxes, _ := e.node.sandboxes(ctx) // checkCanRestart refuses an edit without the runtime
 	if !slices.ContainsFunc(sandboxes, func(s cri.Sandbox) bool { return !s.Static }) {
 		return nil
 	}
 	node := witness{key: path.Join("minions", e.node.nodeName(sandboxes))}
 	if err := s.holds(ctx, []witness{node}); errors.Is(err, errOtherData) {
-		return usererr.Hint(fmt.Errorf("the kubelet would delete its pods once the API server starts, because etcd %w", err),
-			"correct --etcd-prefix or --etcd-servers in the same edit; if etcd has lost its data, follow ktriage etcd restore-runbook first")
+		refusal := fmt.Errorf("the kubelet would delete its pods once the API server starts, because etcd %w", err)
+		return usererr.Hint(refusal,
+			"correct --etcd-prefix or --etcd-servers in the same edit; if etcd has lost its data, "+
+				"follow ktriage etcd restore-runbook first")
 	}
 	return nil
 }
 
-// checkSameCluster asks the server of the kubelet's new kubeconfig for the node's pods. A kubelet that gets no answer keeps its pods.
-func (e *Edit) checkSameCluster(ctx context.Context, d txn.Direction) error {
+// checkSameCluster asks the server of the kubelet's new kubeconfig for the node's pods. A kubelet that gets no answer
+// keeps its pods.
+func (e *Edit) checkSameCluster(ctx context.Context, kubeconfig string, text []byte) error {
 	running, _ := e.runningPods(ctx) // without a runtime, the kubelet deletes nothing
 	api := e.api(ctx)
-	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(e.kubeletKubeconfig(d)) }
+	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(kubeconfig, text) }
 	listed, err := api.Pods(ctx)
 	if err != nil || len(running) == 0 {
 		return nil

@@ -6,16 +6,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/collectors/certificates"
+	certutil "k8s.io/client-go/util/cert"
+
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// checkTrustsAPIServer refuses a --root-ca-file that verifies none of the serving certificates of the node's API server.
+// checkTrustsAPIServer refuses a --root-ca-file that verifies none of the serving certificates of the node's API
+// server.
 // The controller manager publishes that bundle to every pod as kube-root-ca.crt.
-func (e *Edit) checkTrustsAPIServer(d txn.Direction) error {
-	apiServer, pod := e.before.apiServer(), e.pod(d)
+func (m *manifestEdit) checkTrustsAPIServer(d txn.Direction) error {
+	apiServer := m.before.apiServer()
+	pod := m.pod(d)
 	if d == txn.Back || apiServer == nil || pod == nil {
 		return nil
 	}
@@ -24,25 +27,30 @@ func (e *Edit) checkTrustsAPIServer(d txn.Direction) error {
 	for _, flag := range cmdline.Parse(apiServer.Args()) {
 		if flag.Name == "tls-cert-file" || flag.Name == "tls-sni-cert-key" {
 			name, _, _ := strings.Cut(flag.Value, ",")
-			served = append(served, e.node.certificatesIn(apiServer.OnNode(name))...)
+			served = append(served, m.node.certificatesIn(apiServer.OnNode(name))...)
 		}
 	}
 	if file == "" || len(served) == 0 {
 		return nil
 	}
 	// Only signatures are compared, because an expired certificate is a fault of its own.
-	for _, ca := range e.node.certificatesIn(file) {
-		if slices.ContainsFunc(served, func(c *x509.Certificate) bool { return c.Equal(ca) || c.CheckSignatureFrom(ca) == nil }) {
+	for _, ca := range m.node.certificatesIn(file) {
+		isVerified := func(c *x509.Certificate) bool { return c.Equal(ca) || c.CheckSignatureFrom(ca) == nil }
+		if slices.ContainsFunc(served, isVerified) {
 			return nil
 		}
 	}
-	return usererr.Hint(fmt.Errorf("%s does not verify the API server's serving certificate, so pods would reject the API server", file),
-		"use a bundle that also has the CA of that certificate")
+	refusal := fmt.Errorf("%s does not verify the API server's serving certificate, "+
+		"so pods would reject the API server", file)
+	return usererr.Hint(refusal, "use a bundle that also has the CA of that certificate")
 }
 
 // certificatesIn returns nothing for a file that is missing or damaged.
 func (n *Node) certificatesIn(file string) []*x509.Certificate {
 	text, _ := n.read(file)
-	all, _ := certificates.Read(text)
+	all, err := certutil.ParseCertsPEM(text)
+	if err != nil {
+		return nil
+	}
 	return all
 }

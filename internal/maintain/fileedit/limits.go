@@ -14,10 +14,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/cri"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -31,22 +29,21 @@ type limitCheck struct {
 }
 
 // checkLimits refuses a limit below present use. It also says which limits could not be compared, and why.
-func (e *Edit) checkLimits(ctx context.Context, d txn.Direction) (unmeasured []string, refusal error) {
-	var checks []limitCheck
-	switch from, to := e.comparedPod(!d), e.comparedPod(d); {
-	case e.restartsKubelet():
-		checks = slices.Concat(e.podCountLimits(d), e.evictionLimits(d), e.allocatableLimits(d), e.workingSetLimit(d))
-	case e.Kind == edit.Manifest && from != nil && to != nil:
-		checks = slices.Concat(e.quotaLimit(from, to), e.memoryLimit(from, to), e.requestLimits(from, to))
+func (c *hazardCheck) checkLimits(ctx context.Context) (unmeasured []string, refusal error) {
+	checks := c.ofKind.limits
+	if c.restartsKubelet() {
+		checks = slices.Concat(c.podCountLimits(), c.evictionLimits(), c.allocatableLimits(), c.workingSetLimit())
 	}
 	ctx, cancel := context.WithTimeout(ctx, 4*askWithin)
 	defer cancel()
 	for _, check := range checks {
 		switch harm, err := check.exceeded(ctx); {
 		case err != nil:
-			unmeasured = append(unmeasured, fmt.Sprintf("%s could not be compared with present use: %v", check.setting, err))
+			unmeasured = append(unmeasured,
+				fmt.Sprintf("%s could not be compared with present use: %v", check.setting, err))
 		case harm != "":
-			return nil, usererr.Hint(fmt.Errorf("%s: %s", check.setting, harm), "choose a value that leaves room for present use, or reduce the use first")
+			return nil, usererr.Hint(fmt.Errorf("%s: %s", check.setting, harm),
+				"choose a value that leaves room for present use, or reduce the use first")
 		}
 	}
 	return unmeasured, nil
@@ -60,7 +57,7 @@ func quantity(value string) float64 {
 
 func mebibytes(bytes float64) string { return fmt.Sprintf("%.2f MiB", bytes/(1<<20)) }
 
-func (e *Edit) quotaLimit(from, to *content.Pod) []limitCheck {
+func (m *manifestEdit) quotaLimit(from, to *content.Pod) []limitCheck {
 	quota := func(pod *content.Pod) float64 {
 		if bytes := quantity(setting(pod, "quota-backend-bytes")); bytes >= 0 {
 			return cmp.Or(bytes, quantity(setup.Unset(condition.Etcd, "quota-backend-bytes")))
@@ -78,29 +75,34 @@ func (e *Edit) quotaLimit(from, to *content.Pod) []limitCheck {
 		if file == "" {
 			return "", errors.New("the data directory is not on a hostPath volume")
 		}
-		db, err := os.Stat(e.node.resolve(file))
+		db, err := os.Stat(m.node.resolve(file))
 		if err != nil || float64(db.Size()) < quota(to) {
 			return "", err
 		}
-		return fmt.Sprintf("the quota would be %s and the database file has %s, so etcd would raise NOSPACE and reject writes on all members",
+		return fmt.Sprintf("the quota would be %s and the database file has %s, "+
+			"so etcd would raise NOSPACE and reject writes on all members",
 			mebibytes(quota(to)), mebibytes(float64(db.Size()))), nil
 	}}}
 }
 
-func (e *Edit) memoryLimit(from, to *content.Pod) []limitCheck {
+func (m *manifestEdit) memoryLimit(from, to *content.Pod) []limitCheck {
 	limit := func(pod *content.Pod) float64 {
 		return cmp.Or(pod.Container().Resources.Limits.Memory().AsApproximateFloat64(), math.Inf(1))
 	}
-	instance := e.before[e.Pod]
+	instance := m.before[m.podName]
 	if limit(to) >= limit(from) || !instance.running {
 		return nil
 	}
 	return []limitCheck{{"the memory limit", func(ctx context.Context) (string, error) {
 		var used uint64
-		err := e.node.runtime(func(conn cri.Conn) (err error) { used, err = conn.WorkingSet(ctx, instance.process); return err })
+		err := m.node.runtime(func(conn cri.Conn) (err error) {
+			used, err = conn.WorkingSet(ctx, instance.process)
+			return err
+		})
 		if err != nil || float64(used) < limit(to) {
 			return "", err
 		}
-		return fmt.Sprintf("it would be %s and %s uses %s, so it could be OOM-killed", mebibytes(limit(to)), e.Pod, mebibytes(float64(used))), nil
+		return fmt.Sprintf("it would be %s and %s uses %s, so it could be OOM-killed", mebibytes(limit(to)), m.podName,
+			mebibytes(float64(used))), nil
 	}}}
 }

@@ -29,15 +29,17 @@ func (r reservation) allocatable(capacity float64) float64 {
 	return capacity - r.fixed - amount(r.threshold, capacity)
 }
 
-func (e *Edit) reservation(d txn.Direction, name corev1.ResourceName) reservation {
-	r := reservation{fixed: quantity(e.kubeletValue(d, "kubeReserved."+string(name))) + quantity(e.kubeletValue(d, "systemReserved."+string(name)))}
+func (k kubeletSetup) reservation(d txn.Direction, name corev1.ResourceName) reservation {
+	kubeReserved := quantity(k.value(d, "kubeReserved."+string(name)))
+	systemReserved := quantity(k.value(d, "systemReserved."+string(name)))
+	r := reservation{fixed: kubeReserved + systemReserved}
 	switch name {
 	case corev1.ResourceMemory:
-		r.threshold = e.threshold(d, evictionHard, memoryAvailable)
+		r.threshold = k.threshold(d, evictionHard, memoryAvailable)
 	case corev1.ResourceEphemeralStorage:
-		r.threshold = e.threshold(d, evictionHard, nodefsAvailable)
+		r.threshold = k.threshold(d, evictionHard, nodefsAvailable)
 	case corev1.ResourceCPU:
-		if cpus, err := cpuset.Parse(e.kubeletValue(d, "reservedSystemCPUs")); err == nil && !cpus.IsEmpty() {
+		if cpus, err := cpuset.Parse(k.value(d, "reservedSystemCPUs")); err == nil && !cpus.IsEmpty() {
 			r.fixed = float64(cpus.Size())
 		}
 	}
@@ -55,36 +57,41 @@ func formatResource(name corev1.ResourceName, amount float64) string {
 	return mebibytes(amount)
 }
 
-func (e *Edit) allocatableLimits(d txn.Direction) (checks []limitCheck) {
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		from, to := e.reservation(!d, name), e.reservation(d, name)
+func (c *hazardCheck) allocatableLimits() (checks []limitCheck) {
+	names := []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage}
+	for _, name := range names {
+		from := c.kubelet.reservation(!c.direction, name)
+		to := c.kubelet.reservation(c.direction, name)
 		if !to.mayExceed(from) {
 			continue
 		}
 		checks = append(checks, limitCheck{"allocatable " + string(name), func(ctx context.Context) (string, error) {
-			use, err := e.resourceUse(ctx, name)
+			use, err := c.resourceUse(ctx, name, "")
 			left := to.allocatable(use.capacity) - use.hugePages
 			if err != nil || left >= min(use.requested, from.allocatable(use.capacity)-use.hugePages) {
 				return "", err
 			}
-			return fmt.Sprintf("the reservations would leave %s and the node's pods request %s, so the restarted kubelet would terminate some",
+			return fmt.Sprintf("the reservations would leave %s and the node's pods request %s, "+
+				"so the restarted kubelet would terminate some",
 				formatResource(name, max(left, 0)), formatResource(name, use.requested)), nil
 		}})
 	}
 	return checks
 }
 
-// workingSetMargin allows for what the containers' statistics leave out, such as sandboxes, and for ordinary growth (heuristic).
+// workingSetMargin allows for what the containers' statistics leave out, such as sandboxes, and for ordinary growth
+// (heuristic).
 const workingSetMargin = 1.25
 
 // workingSetLimit compares allocatable memory with use. The kubelet evicts by use, whatever the pods request.
-func (e *Edit) workingSetLimit(d txn.Direction) []limitCheck {
-	from, to := e.reservation(!d, corev1.ResourceMemory), e.reservation(d, corev1.ResourceMemory)
+func (c *hazardCheck) workingSetLimit() []limitCheck {
+	from := c.kubelet.reservation(!c.direction, corev1.ResourceMemory)
+	to := c.kubelet.reservation(c.direction, corev1.ResourceMemory)
 	if !to.mayExceed(from) {
 		return nil
 	}
 	return []limitCheck{{"allocatable memory", func(ctx context.Context) (string, error) {
-		use, _ := e.resourceUse(ctx, corev1.ResourceMemory) // allocatableLimits reports the error
+		use, _ := c.resourceUse(ctx, corev1.ResourceMemory, "") // allocatableLimits reports the error
 		if use.capacity == 0 {
 			memory, err := mem.VirtualMemoryWithContext(ctx)
 			if err != nil {
@@ -92,12 +99,13 @@ func (e *Edit) workingSetLimit(d txn.Direction) []limitCheck {
 			}
 			use.capacity = float64(memory.Total)
 		}
-		used, err := e.node.podsWorkingSet(ctx)
+		used, err := c.node.podsWorkingSet(ctx)
 		left := to.allocatable(use.capacity)
 		if left >= min(workingSetMargin*used, from.allocatable(use.capacity)) {
 			return "", err
 		}
-		return fmt.Sprintf("the reservations would leave %s and the node's pods use %s, so the kubelet could evict some; leave at least %s",
+		return fmt.Sprintf("the reservations would leave %s and the node's pods use %s, "+
+			"so the kubelet could evict some; leave at least %s",
 			mebibytes(max(left, 0)), mebibytes(used), mebibytes(workingSetMargin*used)), nil
 	}}}
 }
@@ -110,7 +118,8 @@ func (n *Node) podsWorkingSet(ctx context.Context) (total float64, err error) {
 			for _, container := range sandbox.Containers {
 				if container.Running {
 					used, statsErr := conn.WorkingSet(ctx, container.ID)
-					total, err = total+float64(used), cmp.Or(err, statsErr)
+					total = total + float64(used)
+					err = cmp.Or(err, statsErr)
 				}
 			}
 		}
@@ -119,21 +128,25 @@ func (n *Node) podsWorkingSet(ctx context.Context) (total float64, err error) {
 	return total, err
 }
 
-// requestLimits compares what a static pod newly requests with what is free. The kubelet evicts other pods to admit a static one.
-func (e *Edit) requestLimits(from, to *content.Pod) (checks []limitCheck) {
-	before, after := requestsOf(from), requestsOf(to)
+// requestLimits compares what a static pod newly requests with what is free. The kubelet evicts other pods to admit a
+// static one.
+func (m *manifestEdit) requestLimits(from, to *content.Pod) (checks []limitCheck) {
+	before := requestsOf(from)
+	after := requestsOf(to)
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		request := after[name]
 		if request.Cmp(before[name]) <= 0 {
 			continue
 		}
-		checks = append(checks, limitCheck{"the " + string(name) + " request", func(ctx context.Context) (string, error) {
-			use, err := e.resourceUse(ctx, name)
+		label := "the " + string(name) + " request"
+		checks = append(checks, limitCheck{label, func(ctx context.Context) (string, error) {
+			use, err := m.resourceUse(ctx, name, m.podName)
 			free := use.allocatable - use.requested
 			if err != nil || request.AsApproximateFloat64() <= free {
 				return "", err
 			}
-			return fmt.Sprintf("it would be %s and the node has %s free, so the kubelet would evict other pods (a limit without a request sets the request too)",
+			return fmt.Sprintf("it would be %s and the node has %s free, so the kubelet would evict other pods "+
+				"(a limit without a request sets the request too)",
 				&request, formatResource(name, max(free, 0))), nil
 		}})
 	}
@@ -167,7 +180,9 @@ type resourceUse struct {
 	requested             float64 // by all pods but the edited one
 }
 
-func (e *Edit) resourceUse(ctx context.Context, name corev1.ResourceName) (use resourceUse, err error) {
+// resourceUse leaves out the requests of the static pod editedPod, which may be "".
+func (e *Edit) resourceUse(ctx context.Context, name corev1.ResourceName, editedPod string) (resourceUse, error) {
+	var use resourceUse
 	api := e.api(ctx)
 	node, err := api.NodeObject(ctx)
 	if err != nil {
@@ -175,7 +190,7 @@ func (e *Edit) resourceUse(ctx context.Context, name corev1.ResourceName) (use r
 	}
 	pods, err := api.Pods(ctx)
 	for _, pod := range pods {
-		if !hasEnded(&pod) && pod.Name != e.Pod+"-"+api.Node {
+		if !hasEnded(&pod) && pod.Name != editedPod+"-"+api.Node {
 			request := podresource.PodRequests(&pod, podresource.PodResourcesOptions{})[name]
 			use.requested += request.AsApproximateFloat64()
 		}
@@ -185,7 +200,8 @@ func (e *Edit) resourceUse(ctx context.Context, name corev1.ResourceName) (use r
 		err = errors.Join(err, errors.New("the Node reports no capacity"))
 	}
 	allocatable := node.Status.Allocatable[name]
-	use.capacity, use.allocatable = capacity.AsApproximateFloat64(), allocatable.AsApproximateFloat64()
+	use.capacity = capacity.AsApproximateFloat64()
+	use.allocatable = allocatable.AsApproximateFloat64()
 	for other, size := range node.Status.Capacity {
 		if name == corev1.ResourceMemory && strings.HasPrefix(string(other), corev1.ResourceHugePagesPrefix) {
 			use.hugePages += size.AsApproximateFloat64()

@@ -36,36 +36,38 @@ const (
 
 var measuredSignals = []evictionSignal{imagefsAvailable, imagefsInodes, memoryAvailable, nodefsAvailable, nodefsInodes}
 
-func (e *Edit) podCountLimits(d txn.Direction) []limitCheck {
+func (c *hazardCheck) podCountLimits() []limitCheck {
 	cores, _ := cpu.Counts(true) // it falls back on the Go runtime's count
 	capacity := func(d txn.Direction) (pods float64, field string) {
-		pods = cmp.Or(quantity(e.kubeletValue(d, "maxPods")), quantity(setup.Unset(condition.Kubelet, "maxPods")))
-		if byCores := quantity(e.kubeletValue(d, "podsPerCore")) * float64(cores); byCores > 0 && byCores < pods {
+		pods = cmp.Or(quantity(c.kubelet.value(d, "maxPods")), quantity(setup.Unset(condition.Kubelet, "maxPods")))
+		if byCores := quantity(c.kubelet.value(d, "podsPerCore")) * float64(cores); byCores > 0 && byCores < pods {
 			return byCores, "podsPerCore"
 		}
 		return pods, "maxPods"
 	}
-	from, _ := capacity(!d)
-	to, field := capacity(d)
+	from, _ := capacity(!c.direction)
+	to, field := capacity(c.direction)
 	if to >= from {
 		return nil
 	}
 	return []limitCheck{{field, func(ctx context.Context) (string, error) {
-		running, err := e.node.sandboxes(ctx)
+		running, err := c.node.sandboxes(ctx)
 		if err == nil && len(running) == 0 { // as after a reboot; the kubelet will admit the node's pods again
 			err = errors.New("no pod runs on the node now")
 		}
 		if err != nil || float64(len(running)) <= to {
 			return "", err
 		}
-		return fmt.Sprintf("the node would take %.0f pods and runs %d, so the restarted kubelet would terminate the others", to, len(running)), nil
+		return fmt.Sprintf("the node would take %.0f pods and runs %d, "+
+			"so the restarted kubelet would terminate the others", to, len(running)), nil
 	}}}
 }
 
 // threshold returns the eviction threshold in effect. The defaults hold only while the file has no evictionHard at all.
-func (e *Edit) threshold(d txn.Direction, field string, signal evictionSignal) string {
-	name, file := field+"."+string(signal), e.kubeletSettings(d)
-	if o, found := e.node.kubeletOverride(e.kubeletArgs(d), name); found {
+func (k kubeletSetup) threshold(d txn.Direction, field string, signal evictionSignal) string {
+	name := field + "." + string(signal)
+	file := k.settings(d)
+	if o, found := k.node.kubeletOverride(k.args(d), name); found {
 		return o.value
 	}
 	if field == evictionHard && (!file.Has(field) || file["mergeDefaultEvictionSettings"] == "true") {
@@ -82,10 +84,10 @@ func amount(threshold string, total float64) float64 {
 	return quantity(threshold)
 }
 
-func (e *Edit) evictionWarnings(d txn.Direction) []string {
+func (k kubeletSetup) evictionWarnings(d txn.Direction) []string {
 	var lost []string
 	for _, signal := range measuredSignals {
-		if e.threshold(!d, evictionHard, signal) != "" && e.threshold(d, evictionHard, signal) == "" {
+		if k.threshold(!d, evictionHard, signal) != "" && k.threshold(d, evictionHard, signal) == "" {
 			lost = append(lost, string(signal))
 		}
 	}
@@ -96,15 +98,16 @@ func (e *Edit) evictionWarnings(d txn.Direction) []string {
 		": once evictionHard is set, the signals that it leaves out get no default"}
 }
 
-func (e *Edit) evictionLimits(d txn.Direction) (checks []limitCheck) {
+func (c *hazardCheck) evictionLimits() (checks []limitCheck) {
 	for _, field := range []string{evictionHard, evictionSoft} {
 		for _, signal := range measuredSignals {
-			from, to := e.threshold(!d, field, signal), e.threshold(d, field, signal)
+			from := c.kubelet.threshold(!c.direction, field, signal)
+			to := c.kubelet.threshold(c.direction, field, signal)
 			if to == from || to == "" {
 				continue
 			}
 			checks = append(checks, limitCheck{field + "." + string(signal), func(ctx context.Context) (string, error) {
-				free, total, err := e.node.measure(ctx, signal)
+				free, total, err := c.node.measure(ctx, signal)
 				if err != nil || amount(to, total) <= max(free, amount(from, total)) {
 					return "", err
 				}
@@ -112,7 +115,8 @@ func (e *Edit) evictionLimits(d txn.Direction) (checks []limitCheck) {
 				if signal == nodefsInodes || signal == imagefsInodes {
 					left = fmt.Sprintf("%.0f inodes", free)
 				}
-				return fmt.Sprintf("the threshold would be %s and the node has %s (%.0f%%) left, so the kubelet would evict pods", to, left, 100*free/total), nil
+				return fmt.Sprintf("the threshold would be %s and the node has %s (%.0f%%) left, "+
+					"so the kubelet would evict pods", to, left, 100*free/total), nil
 			}})
 		}
 	}
@@ -131,7 +135,11 @@ func (n *Node) measure(ctx context.Context, signal evictionSignal) (free, total 
 		// Unlike the kernel, the kubelet counts active page cache as used.
 		return float64(memory.Available - min(memory.Available, n.activePageCache())), float64(memory.Total), nil
 	case imagefsAvailable, imagefsInodes:
-		if err := n.runtime(func(conn cri.Conn) (err error) { dir, err = conn.ImageFilesystem(ctx); return err }); err != nil {
+		err := n.runtime(func(conn cri.Conn) (err error) {
+			dir, err = conn.ImageFilesystem(ctx)
+			return err
+		})
+		if err != nil {
 			return 0, 0, err
 		}
 	}

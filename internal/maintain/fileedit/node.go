@@ -54,16 +54,22 @@ type Node struct {
 
 // Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
 func Inspect(root string) *Node {
-	n := &Node{root: etcdnode.Root(root), steady: 10 * time.Second, poll: time.Second, systemctl: systemctl, unitJournal: unitJournal}
-	n.lastValue, n.newestSecret = store.lastValue, store.newestSecret
+	n := &Node{
+		root:         etcdnode.Root(root),
+		steady:       10 * time.Second,
+		poll:         time.Second,
+		lastValue:    store.lastValue,
+		newestSecret: store.newestSecret,
+	}
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
 	n.setKubeletArgs(n.found.Args(host.Kubelet))
 	for _, process := range n.found.Of(host.Kubelet) {
 		n.kubeletStarted = process.Started
 	}
 	n.manifests = path.Clean(n.found.Folder)
-	if root != "" {
-		n.systemctl, n.unitJournal = nil, nil // they would address the wrong machine
+	if root == "" { // otherwise they would address the wrong machine
+		n.systemctl = systemctl
+		n.unitJournal = unitJournal
 	}
 	return n
 }
@@ -73,8 +79,18 @@ const defaultKubeconfig = unfinished.ConfigDir + "/kubelet.conf"
 // setKubeletArgs takes a command line for the kubelet's, with the files that it names.
 func (n *Node) setKubeletArgs(args []string) {
 	n.kubeletArgs = args
-	n.kubeletConfig, n.kubelet = n.kubeletFlag("config", "/var/lib/kubelet/config.yaml"), n.kubeletFlag("kubeconfig", defaultKubeconfig)
+	n.kubeletConfig = n.kubeletFlag("config", "/var/lib/kubelet/config.yaml")
+	n.kubelet = n.kubeletFlag("kubeconfig", defaultKubeconfig)
 }
+
+// findKubeletArgs reads the flags of a kubelet that was down when the node was inspected.
+func (n *Node) findKubeletArgs() {
+	if len(n.kubeletArgs) == 0 {
+		n.kubeletArgs = Inspect(string(n.root)).kubeletArgs
+	}
+}
+
+func (n *Node) isKubeletFile(file string) bool { return file == n.kubeletConfig || file == n.kubelet }
 
 func (n *Node) kubeletFlag(name, otherwise string) string {
 	return cmp.Or(cmdline.Values(n.kubeletArgs)[name], otherwise)
@@ -83,7 +99,8 @@ func (n *Node) kubeletFlag(name, otherwise string) string {
 func systemctl(ctx context.Context, args ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
 	if err != nil {
-		return "", fmt.Errorf("systemctl %s: %s", strings.Join(args, " "), cmp.Or(strings.TrimSpace(string(out)), err.Error()))
+		return "", fmt.Errorf("systemctl %s: %s", strings.Join(args, " "),
+			cmp.Or(strings.TrimSpace(string(out)), err.Error()))
 	}
 	return string(out), nil
 }
@@ -100,14 +117,18 @@ func (n *Node) editable() error {
 	for _, p := range distro.All {
 		// Another distribution may have left its directory on a kubeadm node.
 		dir, ok := marks[p.Name]
-		if ok && (string(n.found.Distribution) == p.Name || n.root.Exists(dir) && !n.root.Exists("/var/lib/kubelet/kubeadm-flags.env")) {
-			return usererr.Hint(fmt.Errorf("%s writes this node's files, and would overwrite the edit", p.Name), "make the change in "+p.Generator.Source)
+		hasOnlyItsMark := ok && n.root.Exists(dir) && !n.root.Exists("/var/lib/kubelet/kubeadm-flags.env")
+		if hasOnlyItsMark || (ok && string(n.found.Distribution) == p.Name) {
+			return usererr.Hint(fmt.Errorf("%s writes this node's files, and would overwrite the edit", p.Name),
+				"make the change in "+p.Generator.Source)
 		}
 	}
 	const elsewhere = "run it as root on the node, or add --ssh=HOST,HOST"
 	switch recovery := n.root.Unfinished(); {
 	case !n.root.Exists(n.manifests) && !n.root.Exists(n.kubeletConfig) && !n.root.Exists(n.kubelet):
-		return usererr.Hint(fmt.Errorf("this machine is not a kubeadm node: it has neither %s nor %s", n.manifests, n.kubeletConfig), elsewhere)
+		refusal := fmt.Errorf("this machine is not a kubeadm node: it has neither %s nor %s",
+			n.manifests, n.kubeletConfig)
+		return usererr.Hint(refusal, elsewhere)
 	case n.root == "" && os.Geteuid() != 0:
 		return usererr.Hint(errors.New("only root may edit a node's files"), elsewhere)
 	case recovery.Kind != unfinished.None:
@@ -128,13 +149,15 @@ func (n *Node) readManifests(dir string) (all []manifest, err error) {
 	entries, _ := os.ReadDir(n.root.Path(dir)) // a worker may have none
 	for _, e := range entries {
 		m := manifest{path: path.Join(dir, e.Name())}
-		if info, bad := os.Stat(n.resolve(m.path)); bad != nil || !info.Mode().IsRegular() || strings.HasPrefix(e.Name(), ".") {
+		info, statErr := os.Stat(n.resolve(m.path))
+		if statErr != nil || !info.Mode().IsRegular() || strings.HasPrefix(e.Name(), ".") {
 			continue
 		}
 		var bad error
 		m.content, bad = n.read(m.path)
 		m.pod, _ = content.ParsePod(m.content)
-		all, err = append(all, m), errors.Join(err, bad)
+		all = append(all, m)
+		err = errors.Join(err, bad)
 	}
 	return all, err
 }

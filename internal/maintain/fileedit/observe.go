@@ -24,13 +24,13 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 )
 
-// A view has the parts of a node by name: static pods, etcd members elsewhere, API access with each kubeconfig, and these.
+// A view has the parts of a node by name: static pods, etcd members elsewhere, API access with each kubeconfig, and
+// these.
 type view map[string]part
 
 const (
@@ -45,6 +45,7 @@ type part struct {
 	seen    bool
 	problem string
 	process string // changes when it restarts
+	unit    string // of a container runtime whose service is edited
 	exits   int    // of a systemd service, since its last restart on request
 
 	// Of a static pod's own container:
@@ -57,6 +58,12 @@ type part struct {
 
 func (p part) ok() bool { return p.seen && p.problem == "" }
 
+func (p part) hasExited() bool { return len(p.runs) > 0 && p.runs[0].Exited }
+
+func (p part) ran(id string) bool {
+	return slices.ContainsFunc(p.runs, func(c cri.Container) bool { return c.ID == id })
+}
+
 func (v view) names() []string { return slices.Sorted(maps.Keys(v)) }
 
 func (v view) healthy() []string {
@@ -66,9 +73,30 @@ func (v view) healthy() []string {
 // askWithin is how long one question may take; a part that works needs milliseconds.
 const askWithin = 5 * time.Second
 
+// A watchlist says what observe asks, beside the kubelet, the runtime and the other etcd members.
+type watchlist struct {
+	manifests   []manifest
+	pods        map[string]*content.Pod
+	kubeconfigs map[string]bool // beside those of the pods
+	runtimeUnit string          // set if systemd is asked about the runtime too
+}
+
+func (e *Edit) watchlist(d txn.Direction) *watchlist {
+	w := &watchlist{pods: map[string]*content.Pod{}, kubeconfigs: map[string]bool{e.node.kubelet: true}}
+	w.manifests, _ = e.node.readManifests(e.node.manifests) // an unreadable one shows as a missing pod
+	for _, m := range w.manifests {
+		if m.pod != nil {
+			w.pods[m.pod.Name] = m.pod
+		}
+	}
+	e.kind.watch(d, w)
+	return w
+}
+
 // observe asks all parts at once.
 func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
-	n, v := e.node, view{}
+	n := e.node
+	v := view{}
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	check := func(name string, p part, ask func(*part) error) {
@@ -82,33 +110,11 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 			v[name] = p
 		})
 	}
-	pods := map[string]*content.Pod{}
-	files, _ := n.readManifests(n.manifests) // an unreadable one shows as a missing pod
-	for _, m := range files {
-		if m.pod != nil && (m.pod.Name != e.Pod || pods[e.Pod] == nil || m.path == e.Running) {
-			pods[m.pod.Name] = m.pod
-		}
-	}
-	if e.Kind == edit.Manifest && pods[e.Pod] == nil { // it may still run, from an earlier content
-		if p := cmp.Or(e.pod(d), e.pod(!d)); p != nil {
-			pods[e.Pod] = p
-		}
-	}
-	kubeconfigs := map[string]bool{n.kubelet: true}
-	if e.Kind == edit.Kubeconfig {
-		kubeconfigs[e.Main] = true
-	}
-	for _, file := range e.Kubeconfigs {
-		kubeconfigs[file] = true
-	}
-	for d := range e.args {
-		file, _ := e.kubeletKubeconfig(d)
-		kubeconfigs[file] = true
-	}
-	instances, err := n.instances(ctx, slices.Collect(maps.Values(pods))...)
-	check(runtime, part{}, func(p *part) error {
-		if e.editsRuntime() {
-			return cmp.Or(n.probeUnit(ctx, e.Unit, p), err)
+	w := e.watchlist(d)
+	instances, err := n.instances(ctx, slices.Collect(maps.Values(w.pods))...)
+	check(runtime, part{unit: w.runtimeUnit}, func(p *part) error {
+		if p.unit != "" {
+			return cmp.Or(n.probeUnit(ctx, p.unit, p), err)
 		}
 		return err
 	})
@@ -119,7 +125,7 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 		}
 		check(in.pod.Name, in, func(p *part) error { return p.probe(ctx) })
 		if file := in.pod.OnNode(in.pod.Flag("kubeconfig")); file != "" {
-			kubeconfigs[file] = true
+			w.kubeconfigs[file] = true
 		}
 		if in.pod.Role() == host.Etcd && in.running {
 			wg.Go(func() {
@@ -132,8 +138,11 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 			})
 		}
 	}
-	for file := range kubeconfigs {
-		check(access(file), part{}, func(*part) error { _, err := n.askAPI(ctx, file, "/api"); return err })
+	for file := range w.kubeconfigs {
+		check(access(file), part{}, func(*part) error {
+			_, err := n.askAPI(ctx, file, "/api")
+			return err
+		})
 	}
 	check(kubelet, part{}, func(p *part) error { return n.probeKubelet(ctx, p) })
 	wg.Wait()
@@ -152,17 +161,21 @@ func (n *Node) instances(ctx context.Context, pods ...*content.Pod) ([]part, err
 		sandboxes, err := conn.Pods(ctx)
 		for _, s := range sandboxes {
 			i := slices.IndexFunc(pods, func(p *content.Pod) bool {
-				return s.Static && s.Name == p.Name+"-"+n.nodeName(sandboxes) && s.Namespace == cmp.Or(p.Namespace, "default")
+				hasName := s.Name == p.Name+"-"+n.nodeName(sandboxes)
+				return s.Static && hasName && s.Namespace == cmp.Or(p.Namespace, "default")
 			})
 			if i < 0 || parts[i].sandbox != "" {
 				continue
 			}
 			in := &parts[i]
 			in.sandbox = s.ID
-			in.runs = slices.DeleteFunc(s.Containers, func(c cri.Container) bool { return c.Name != in.pod.Container().Name })
+			isSidecar := func(c cri.Container) bool { return c.Name != in.pod.Container().Name }
+			in.runs = slices.DeleteFunc(s.Containers, isSidecar)
 			if len(in.runs) > 0 {
 				status, _ := conn.Status(ctx, in.runs[0].ID) // it may be gone already
-				in.process, in.running, in.args = in.runs[0].ID, in.runs[0].Running, status.Args
+				in.process = in.runs[0].ID
+				in.running = in.runs[0].Running
+				in.args = status.Args
 			}
 		}
 		return err
@@ -173,7 +186,10 @@ func (n *Node) instances(ctx context.Context, pods ...*content.Pod) ([]part, err
 func (n *Node) sandboxes(ctx context.Context) (all []cri.Sandbox, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
 	defer cancel()
-	err = n.runtime(func(conn cri.Conn) (err error) { all, err = conn.Pods(ctx); return err })
+	err = n.runtime(func(conn cri.Conn) (err error) {
+		all, err = conn.Pods(ctx)
+		return err
+	})
 	return all, err
 }
 
@@ -196,13 +212,15 @@ func (n *Node) nodeName(sandboxes []cri.Sandbox) string {
 	return name
 }
 
-// startedWith reports whether a process has a pod's arguments, as far as they are known. The image may add its entrypoint.
+// startedWith reports whether a process has a pod's arguments, as far as they are known. The image may add its
+// entrypoint.
 func startedWith(args []string, pod *content.Pod) bool {
 	want := pod.Args()
 	if len(pod.Container().Command) == 0 {
 		args = args[max(0, len(args)-len(want)):]
 	}
-	return args == nil || slices.EqualFunc(args, want, func(a, w string) bool { return a == w || strings.Contains(w, "$") })
+	matches := func(arg, wanted string) bool { return arg == wanted || strings.Contains(wanted, "$") }
+	return args == nil || slices.EqualFunc(args, want, matches)
 }
 
 // probes returns the HTTP requests of the kubelet's startup, liveness and readiness probes.
@@ -212,12 +230,15 @@ func probes(pod *content.Pod) (requests []*http.Request) {
 		if p == nil || p.HTTPGet == nil || !pod.Spec.HostNetwork {
 			continue
 		}
-		get, port := p.HTTPGet, p.HTTPGet.Port.String()
+		get := p.HTTPGet
+		port := p.HTTPGet.Port.String()
 		if i := slices.IndexFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == port }); i >= 0 {
 			port = fmt.Sprint(c.Ports[i].ContainerPort)
 		}
 		scheme := strings.ToLower(cmp.Or(string(get.Scheme), "http"))
-		if r, err := http.NewRequest(http.MethodGet, scheme+"://"+net.JoinHostPort(cmp.Or(get.Host, "localhost"), port)+"/"+strings.TrimPrefix(get.Path, "/"), nil); err == nil {
+		address := net.JoinHostPort(cmp.Or(get.Host, "localhost"), port)
+		url := scheme + "://" + address + "/" + strings.TrimPrefix(get.Path, "/")
+		if r, err := http.NewRequest(http.MethodGet, url, nil); err == nil {
 			for _, h := range get.HTTPHeaders {
 				r.Header.Add(h.Name, h.Value)
 			}
@@ -264,7 +285,8 @@ func (n *Node) probeKubelet(ctx context.Context, p *part) error {
 	if port == "0" {
 		return nil
 	}
-	_, err := get(ctx, direct(nil), "http://"+net.JoinHostPort(cmp.Or(host.Setting(config, "healthzBindAddress"), "127.0.0.1"), port)+"/healthz")
+	address := cmp.Or(host.Setting(config, "healthzBindAddress"), "127.0.0.1")
+	_, err := get(ctx, direct(nil), "http://"+net.JoinHostPort(address, port)+"/healthz")
 	return err
 }
 
@@ -303,7 +325,8 @@ func (n *Node) askAPI(ctx context.Context, kubeconfig, path string) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	t, err := rest.HTTPWrappersForConfig(config, &http.Transport{TLSClientConfig: tlsConfig, Proxy: config.Proxy, DisableKeepAlives: true})
+	transport := &http.Transport{TLSClientConfig: tlsConfig, Proxy: config.Proxy, DisableKeepAlives: true}
+	t, err := rest.HTTPWrappersForConfig(config, transport)
 	if err != nil {
 		return nil, err
 	}
@@ -323,7 +346,8 @@ func (n *Node) otherAPIServer(ctx context.Context, own *content.Pod) bool {
 	for _, s := range endpoints.Subsets {
 		for _, a := range s.Addresses {
 			if len(s.Ports) > 0 && a.IP != own.Flag("advertise-address") && !slices.Contains(n.found.Addresses, a.IP) {
-				if _, err := get(ctx, direct(nil), "https://"+net.JoinHostPort(a.IP, fmt.Sprint(s.Ports[0].Port))+"/readyz"); err == nil {
+				address := net.JoinHostPort(a.IP, fmt.Sprint(s.Ports[0].Port))
+				if _, err := get(ctx, direct(nil), "https://"+address+"/readyz"); err == nil {
 					return true
 				}
 			}
@@ -334,7 +358,8 @@ func (n *Node) otherAPIServer(ctx context.Context, own *content.Pod) bool {
 
 // direct returns a transport that, like the kubelet's probes, takes no proxy and does not verify the server.
 func direct(certificates []tls.Certificate) http.RoundTripper {
-	return &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: certificates}}
+	config := &tls.Config{InsecureSkipVerify: true, Certificates: certificates}
+	return &http.Transport{DisableKeepAlives: true, TLSClientConfig: config}
 }
 
 func get(ctx context.Context, t http.RoundTripper, url string) ([]byte, error) {

@@ -9,18 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
-
-// schedulerConfigReplaces has the flags that kube-scheduler ignores beside --config. Source: DeprecatedOptions in
-// k8s.io/kubernetes/cmd/kube-scheduler/app/options.
-var schedulerConfigReplaces = []string{"--profiling", "--contention-profiling", "--kubeconfig", "--kube-api-content-type", "--kube-api-qps", "--kube-api-burst"}
 
 // An override is a value that wins over the edited file.
 type override struct{ source, value string }
@@ -48,7 +42,8 @@ func (n *Node) kubeletOverride(args []string, field string) (o override, found b
 			if file := path.Join(dir, name); err == nil && path.Ext(file) == ".conf" {
 				text, _ := n.read(file)
 				if value, isSet := filesettings.OfDocument(text)[field]; isSet {
-					o, found = override{"the drop-in " + file, value}, true
+					o = override{"the drop-in " + file, value}
+					found = true
 				}
 			}
 			return nil
@@ -67,38 +62,14 @@ func mapFlagValue(flag, key string) (value string) {
 	return value
 }
 
-// kubeletValue returns the value that the kubelet gives a field after a write in a direction, or "" for its default.
-func (e *Edit) kubeletValue(d txn.Direction, field string) string {
-	if o, found := e.node.kubeletOverride(e.kubeletArgs(d), field); found {
-		return o.value
-	}
-	return e.kubeletSettings(d)[field]
-}
-
-// overriddenBy names what keeps a change from taking effect, or returns "".
-func (e *Edit) overriddenBy(change setup.Change) string {
-	if e.Kind == edit.KubeletConfig {
-		if o, found := e.node.kubeletOverride(e.kubeletArgs(txn.Forward), change.Setting); found && o.value != change.To {
-			return o.source
-		}
-		return ""
-	}
-	switch pod := e.pod(txn.Forward); {
-	case e.Kind != edit.Manifest || pod == nil:
-	case pod.Role() == host.Etcd && setting(pod, "config-file") != "" && strings.HasPrefix(change.Setting, "--"):
-		return "etcd's configuration file " + setting(pod, "config-file")
-	case pod.Role() == host.Scheduler && pod.Flag("config") != "" && slices.Contains(schedulerConfigReplaces, change.Setting):
-		return "the scheduler's configuration file " + pod.Flag("config")
-	}
-	return ""
-}
-
 // checkOverrides refuses a value that would have no effect. Removing one is allowed, and so is any repair of a program
 // that is down: it may be unable to parse the value that it would ignore.
 func (e *Edit) checkOverrides() error {
-	for _, change := range e.changes(txn.Forward) {
-		if source := e.overriddenBy(change); source != "" && change.To != "" && e.readersAreHealthy(e.before) {
-			return usererr.Hint(fmt.Errorf("%s would have no effect: %s overrides it", change.Setting, source), "make the change there")
+	for _, change := range e.kind.changes(txn.Forward) {
+		source := e.kind.overriddenBy(change)
+		if source != "" && change.To != "" && e.readersAreHealthy(e.before) {
+			return usererr.Hint(fmt.Errorf("%s would have no effect: %s overrides it", change.Setting, source),
+				"make the change there")
 		}
 	}
 	return nil

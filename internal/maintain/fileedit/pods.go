@@ -66,12 +66,15 @@ func (n *Node) usedEmptyDirs(uid string) (names []string) {
 	return names
 }
 
-// stake says what would be lost with the pod, or returns "". These are the pods that kubectl drain does not delete unasked.
+// stake says what would be lost with the pod, or returns "". These are the pods that kubectl drain does not delete
+// unasked.
 func (p runningPod) stake() string {
-	isControlled, isDaemon := p.Controlled, p.Daemon
+	isControlled := p.Controlled
+	isDaemon := p.Daemon
 	if p.object != nil {
 		controller := metav1.GetControllerOf(p.object)
-		isControlled, isDaemon = controller != nil, controller != nil && controller.Kind == "DaemonSet"
+		isControlled = controller != nil
+		isDaemon = controller != nil && controller.Kind == "DaemonSet"
 	}
 	var stakes []string
 	switch {
@@ -105,15 +108,19 @@ func (e *Edit) Losses(ctx context.Context) (losses []string) {
 	sandboxes, runtimeErr := e.node.sandboxes(ctx)
 	for _, pod := range watched {
 		now := findPod(objects, pod.UID)
-		wasStopped := runtimeErr == nil && !slices.ContainsFunc(sandboxes, func(s cri.Sandbox) bool { return s.ID == pod.ID })
+		isItsSandbox := func(s cri.Sandbox) bool { return s.ID == pod.ID }
+		wasStopped := runtimeErr == nil && !slices.ContainsFunc(sandboxes, isItsSandbox)
 		switch {
 		case now != nil && now.Status.Phase == corev1.PodSucceeded && now.Status.Reason == "" && !isDisrupted(now):
 		case now != nil && hasEnded(now):
-			losses = append(losses, fmt.Sprintf("pod %s was terminated during the edit%s. It had %s.", pod, prefixed(", with the reason ", now.Status.Reason), pod.stake()))
+			losses = append(losses,
+				fmt.Sprintf("pod %s was terminated during the edit%s. It had %s.", pod,
+					prefixed(", with the reason ", now.Status.Reason), pod.stake()))
 		case apiErr == nil && (now == nil || now.DeletionTimestamp != nil):
 			losses = append(losses, fmt.Sprintf("pod %s was deleted during the edit. It had %s.", pod, pod.stake()))
 		case wasStopped && len(e.node.usedEmptyDirs(pod.UID)) < len(pod.emptyDirs):
-			losses = append(losses, fmt.Sprintf("pod %s was stopped during the edit, and the files in its emptyDir volumes are gone.", pod))
+			losses = append(losses,
+				fmt.Sprintf("pod %s was stopped during the edit, and the files in its emptyDir volumes are gone.", pod))
 		}
 	}
 	return losses

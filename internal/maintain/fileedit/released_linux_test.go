@@ -35,9 +35,9 @@ func TestUnfinishedEditsOfReleasesAreUndone(t *testing.T) {
 			r.must(err)
 			own, err := attributesOf(r.Root)
 			r.must(err)
-			for path, a := range e.Attributes { // root made the edit, but anybody may run the test
+			for path, a := range e.attributes { // root made the edit, but anybody may run the test
 				a.UID, a.GID = own.UID, own.GID
-				e.Attributes[path] = a
+				e.attributes[path] = a
 			}
 			r.must(r.runner.Undo(t.Context(), entry, e))
 			for _, it := range entry.Items {

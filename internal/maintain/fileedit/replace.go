@@ -2,17 +2,14 @@ package fileedit
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"path"
-	"slices"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/live/trusted"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -26,49 +23,37 @@ type replacement struct {
 	file          string
 	fileType      host.FileType
 	before, after []byte
-	isCorrection  bool // after is before with its syntax corrected
+	isCorrection  bool            // after is before with its syntax corrected
+	mirror        *restore.Mirror // of a manifest; may be nil
 }
 
-// planReplace plans to correct one file, or to repair it from a copy. The guards then compare the two contents, as for any edit.
-func (e *Edit) planReplace(ctx context.Context, f *edit.File) error {
+// planReplacement plans to correct one file, or to repair it from a copy. The guards then compare the two contents, as
+// for any edit. The caller adds the file.
+func (e *Edit) planReplacement(f *edit.File, reader host.Role) (replacement, error) {
 	r, err := e.node.readReplacement(f)
 	if err != nil {
-		return err
+		return r, err
 	}
-	source := f.Revert.Replacement
-	request := restore.Request{Role: readerOf(f), Saved: source.Saved, Error: source.Error}
-	request.LaterChange = e.node.tracesOf(request.Role, r).Since(source.Saved)
-	if err := e.narrow(ctx, &r, request); err != nil {
-		return usererr.Hint(fmt.Errorf("%s is not replaced: %w", r.file, err), "correct the file by hand; the earlier content is in "+placeOfCopy(f))
-	}
-	e.Entry.Kind, e.Main, e.Running = journal.Revert, r.file, r.file
-	switch {
-	case f.Kind == edit.Manifest && r.fileType == host.ManifestFile:
-		err = e.replaceManifest(f, r)
-	case f.Kind == edit.ComponentConfig && r.fileType == host.ComponentFile:
-		err = e.replaceComponentFile(f, r)
-	case f.Kind == edit.KubeletConfig && r.file == e.node.kubeletConfig:
-		e.Entry.Program = string(host.Kubelet)
-	case f.Kind == edit.Service:
-		return e.replaceServiceFile(f, r)
-	default:
-		err = fmt.Errorf("it is not the %s that this node uses", f.Kind)
-	}
-	if err != nil {
-		return refuseReplacement(r, err)
-	}
-	return e.addReplacement(f, r)
+	err = e.narrowReplacement(f, reader, &r)
+	return r, err
 }
 
-// readerOf returns the program that reads the file of a replacement.
-func readerOf(f *edit.File) host.Role {
-	switch f.Kind {
-	case edit.KubeletConfig:
-		return host.Kubelet
-	case edit.Service:
-		return unitRoles[f.Name+".service"]
+// narrowReplacement narrows the replacement that f asks for, and makes its file the main one.
+func (e *Edit) narrowReplacement(f *edit.File, reader host.Role, r *replacement) error {
+	source := f.Revert.Replacement
+	request := restore.Request{
+		Role:        reader,
+		Saved:       source.Saved,
+		Error:       source.Error,
+		LaterChange: e.node.tracesOf(reader, *r).Since(source.Saved),
 	}
-	return host.Role(f.Name)
+	if err := e.narrow(r, request); err != nil {
+		return usererr.Hint(fmt.Errorf("%s is not replaced: %w", r.file, err),
+			"correct the file by hand; the earlier content is in "+placeOfCopy(f))
+	}
+	e.Entry.Kind = journal.Revert
+	e.setMainFile(r.file)
+	return nil
 }
 
 // tracesOf returns the signs that a file was changed before its fault.
@@ -76,7 +61,8 @@ func (n *Node) tracesOf(reader host.Role, r replacement) host.Traces {
 	if r.fileType == host.ManifestFile {
 		return n.found.ManifestTraces(reader)
 	}
-	return machine.Traces(machine.Config{Root: string(n.root)}, host.Version{Role: reader, Type: r.fileType, Path: r.file})
+	version := host.Version{Role: reader, Type: r.fileType, Path: r.file}
+	return machine.Traces(machine.Config{Root: string(n.root)}, version)
 }
 
 // placeOfCopy says where the operator finds the content that a replacement uses.
@@ -84,20 +70,20 @@ func placeOfCopy(f *edit.File) string {
 	if len(f.Revert.Replicas) > 0 {
 		return "the same file on " + f.Revert.Replicas[0]
 	}
-	return cmp.Or(f.Revert.Replacement.Backup, "healthy/files/"+f.Changes[0].Value+" in ktriage's state directory, where doctor ran")
+	recorded := "healthy/files/" + f.Changes[0].Value + " in ktriage's state directory, where doctor ran"
+	return cmp.Or(f.Revert.Replacement.Backup, recorded)
 }
 
 // narrow reduces a replacement to what repairs the file, and refuses one that would lose a setting that must stay.
-func (e *Edit) narrow(ctx context.Context, r *replacement, request restore.Request) error {
-	request.Type, request.Present, request.Copy, request.Node = r.fileType, r.before, r.after, e.node.found
-	copied, _ := content.ParsePod(r.after)
-	if copied != nil {
-		e.mirror = e.node.findMirror(ctx, copied)
-		request.Mirror = e.mirror
-	}
+func (e *Edit) narrow(r *replacement, request restore.Request) error {
 	if r.isCorrection {
 		return nil
 	}
+	request.Type = r.fileType
+	request.Present = r.before
+	request.Copy = r.after
+	request.Node = e.node.found
+	request.Mirror = r.mirror
 	result, err := restore.Plan(request)
 	if err != nil {
 		return err
@@ -111,9 +97,10 @@ func (e *Edit) narrow(ctx context.Context, r *replacement, request restore.Reque
 }
 
 // addReplacement gives a missing file the owner and mode of its backup, which may hold a credential.
-func (e *Edit) addReplacement(f *edit.File, r replacement) (err error) {
-	if err = e.add(r.file, r.before, r.after); err == nil && r.before == nil && f.Revert.Replacement.Backup != "" {
-		e.Attributes[r.file], err = attributesOf(e.node.resolve(f.Revert.Replacement.Backup))
+func (e *Edit) addReplacement(f *edit.File, r replacement) error {
+	err := e.add(r.file, r.before, r.after)
+	if backup := f.Revert.Replacement.Backup; err == nil && r.before == nil && backup != "" {
+		e.attributes[r.file], err = attributesOf(e.node.resolve(backup))
 	}
 	return err
 }
@@ -122,13 +109,18 @@ func refuseReplacement(r replacement, err error) error {
 	return usererr.Hint(fmt.Errorf("%s is not replaced: %w", r.file, err), "correct the file by hand")
 }
 
+func refuseOtherFile(f *edit.File, r replacement) error {
+	return refuseReplacement(r, fmt.Errorf("it is not the %s that this node uses", f.Kind))
+}
+
 // readReplacement gets the new content from its source, and checks that it is the one that the diagnosis chose.
 func (n *Node) readReplacement(f *edit.File) (r replacement, err error) {
 	if len(f.Changes) != 1 || f.Revert == nil || f.Revert.Replacement == nil {
 		return r, errors.New("a file cannot be replaced and changed in one edit")
 	}
 	source := f.Revert.Replacement
-	r.file, r.fileType = f.Changes[0].Name, source.Type
+	r.file = f.Changes[0].Name
+	r.fileType = source.Type
 	if r.before, err = n.read(r.file); err != nil {
 		return r, err
 	}
@@ -136,16 +128,21 @@ func (n *Node) readReplacement(f *edit.File) (r replacement, err error) {
 	case source.IsRemote:
 		r.after = []byte(source.Text)
 	case source.Backup != "":
-		r.after, _, err = trusted.Read(n.resolve(source.Backup), n.resolve(n.existingDirectoryOf(r.file)), maxManifestSize)
+		dir := n.existingDirectoryOf(r.file)
+		if r.after, _, err = trusted.Read(n.resolve(source.Backup), n.resolve(dir), maxManifestSize); err != nil {
+			return r, err
+		}
 	default:
 		format, _ := content.FormatOf(r.fileType)
 		fix, _ := syntaxfix.Correct(format, r.before) // without one, the digest differs
-		r.after, r.isCorrection = fix.Text, true
+		r.after = fix.Text
+		r.isCorrection = true
 	}
-	if err == nil && (r.after == nil || host.TextDigest(r.after) != f.Changes[0].Value || !content.IsValid(r.fileType, r.after)) {
-		err = fmt.Errorf("the new content of %s, from %s: %w", r.file, f.Revert.Source, txn.ErrChanged)
+	isDiagnosed := r.after != nil && host.TextDigest(r.after) == f.Changes[0].Value
+	if !isDiagnosed || !content.IsValid(r.fileType, r.after) {
+		return r, fmt.Errorf("the new content of %s, from %s: %w", r.file, f.Revert.Source, txn.ErrChanged)
 	}
-	return r, err
+	return r, nil
 }
 
 // existingDirectoryOf returns the directory of a file or, if that was deleted too, the nearest one above it.
@@ -155,74 +152,4 @@ func (n *Node) existingDirectoryOf(file string) string {
 		dir = path.Dir(dir)
 	}
 	return dir
-}
-
-func (e *Edit) replaceManifest(f *edit.File, r replacement) error {
-	n := e.node
-	pod, err := content.ParsePod(r.after)
-	if err != nil {
-		return err
-	}
-	if path.Dir(r.file) != n.manifests || pod.Name != f.Name {
-		return fmt.Errorf("it is not the manifest of %s in %s", f.Name, n.manifests)
-	}
-	files, _ := n.manifestsOf(f.Name) // there are none if it was deleted
-	if i := slices.IndexFunc(files, func(m manifest) bool { return m.path != r.file }); i >= 0 {
-		return fmt.Errorf("%s defines the same pod", files[i].path)
-	}
-	e.Pod, e.Entry.Program = f.Name, f.Name
-	old, _ := content.ParsePod(r.before)
-	if !restore.IsLoadable(r.fileType, r.before) {
-		old = nil
-		e.Copy = f.Revert.Source
-	}
-	switch {
-	case r.isCorrection:
-		return nil
-	case old == nil && pod.Role() == host.Etcd:
-		return errors.New("another version of etcd's manifest may name an earlier data directory")
-	case old == nil:
-		return nil
-	}
-	return errors.Join(n.checkPod(f.Name, old, pod), checkMember(old, pod))
-}
-
-// replaceComponentFile finds the flag that names the file.
-func (e *Edit) replaceComponentFile(f *edit.File, r replacement) error {
-	m, _ := e.node.found.Manifest(host.Role(f.Name))
-	for _, flag := range cmdline.Effective(m.Args) {
-		if host.IsInputFile(flag.Name, flag.Value) && m.OnHost(flag.Value) == r.file && flag.Name != encryption && m.Role != host.Etcd {
-			e.Flag, e.Entry.Program = flag.Name, f.Name
-			return nil
-		}
-	}
-	return fmt.Errorf("no flag of %s names it as a configuration file", f.Name)
-}
-
-func (e *Edit) replaceServiceFile(f *edit.File, r replacement) error {
-	e.Unit = f.Name + ".service"
-	e.Entry.Program = string(unitRoles[e.Unit])
-	switch r.fileType {
-	case host.RuntimeFile:
-		e.Configs = []string{r.file}
-	case host.NetworkFile:
-		e.Network = r.file
-	}
-	if err := e.addReplacement(f, r); err != nil {
-		return err
-	}
-	service, err := e.readService() // after add, so that it knows a drop-in that was deleted
-	if err != nil {
-		return err
-	}
-	e.resolveKubeletArgs()
-	if args, isKnown := e.args[txn.Forward]; isKnown && cmdline.Values(args)["kubeconfig"] == "" {
-		return refuseReplacement(r, errors.New("without --kubeconfig the kubelet has no API server, and deletes the node's pods"))
-	}
-	for _, change := range e.kubeletFlagChanges(txn.Forward) {
-		if change.From != "" && restore.WeakensKubelet(change) {
-			return refuseReplacement(r, fmt.Errorf("the new content changes %s, which would leave the kubelet less protected", change.Setting))
-		}
-	}
-	return e.checkUnloadedStorage(service)
 }

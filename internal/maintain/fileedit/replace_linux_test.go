@@ -63,7 +63,7 @@ func TestAMissingFileGetsTheModeOfItsBackup(t *testing.T) {
 	f.Revert.Replacement = &edit.Replacement{Type: host.RuntimeFile, Backup: backup}
 	e, err := r.node().Plan(t.Context(), f)
 	r.must(err)
-	if mode := e.Attributes[runtimeConfig].Mode; mode.Perm() != 0o600 {
+	if mode := e.attributes[runtimeConfig].Mode; mode.Perm() != 0o600 {
 		t.Errorf("got the mode %v, want that of the backup", mode)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -19,183 +18,272 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 const (
-	kubeletUnit    = program.KubeletUnit
-	containerdUnit = "containerd.service"
+	kubeletUnit      = program.KubeletUnit
+	containerdUnit   = "containerd.service"
+	containerdConfig = "/etc/containerd/config.toml"
 )
 
 // unitRoles has the services that can be edited. The guards of etcd and the API server need a static pod.
-var unitRoles = map[string]host.Role{kubeletUnit: host.Kubelet, containerdUnit: host.Runtime, "crio.service": host.Runtime}
+var unitRoles = map[string]host.Role{
+	kubeletUnit:    host.Kubelet,
+	containerdUnit: host.Runtime,
+	"crio.service": host.Runtime,
+}
 
-func (e *Edit) editsKubeletService() bool { return e.Unit == kubeletUnit }
+// A serviceEdit changes the files of the kubelet's or the container runtime's systemd service.
+type serviceEdit struct {
+	baseEdit
+	unit    string
+	configs []string // those of the files that are the runtime's TOML configuration
+	network string   // the one that is the CNI configuration
 
-func (e *Edit) editsRuntime() bool { return unitRoles[e.Unit] == host.Runtime }
+	files content.Service            // as they are on the node
+	args  map[txn.Direction][]string // of the kubelet, if its service is edited and its files show them
+}
 
-// restartsRuntime is false for an edit of the CNI configuration alone, which the runtime reloads by itself.
-func (e *Edit) restartsRuntime() bool {
-	return e.editsRuntime() && slices.ContainsFunc(e.Entry.Items, func(it journal.Item) bool { return it.Name != e.Network })
+func (s *serviceEdit) target(f *edit.File) string {
+	return "the configuration of " + f.Name + ".service"
+}
+
+func (s *serviceEdit) noteBefore(ctx context.Context) {
+	if s.unit == kubeletUnit && !s.before[kubelet].ok() {
+		s.noteRejectedFlag(errorIn(s.node.kubeletLog(ctx)))
+	}
+}
+
+func (s *serviceEdit) save(r *record) {
+	r.Unit = s.unit
+	r.Configs = s.configs
+	r.Network = s.network
+}
+
+func (s *serviceEdit) load(r record) error {
+	s.unit = r.Unit
+	s.configs = r.Configs
+	s.network = r.Network
+	if _, err := s.readService(); err != nil {
+		return err
+	}
+	s.resolveKubeletArgs()
+	return nil
+}
+
+func (s *serviceEdit) isRuntime() bool { return unitRoles[s.unit] == host.Runtime }
+
+// editsOnlyNetwork reports whether the edit is of the CNI configuration alone, which the runtime reloads by itself.
+func (s *serviceEdit) editsOnlyNetwork() bool {
+	isOtherFile := func(it journal.Item) bool { return it.Name != s.network }
+	return s.isRuntime() && s.network != "" && !slices.ContainsFunc(s.Entry.Items, isOtherFile)
 }
 
 // readService finds the files of the edit's unit.
-func (e *Edit) readService() (host.ProgramSetup, error) {
-	n := e.node
-	role, isEditable := unitRoles[e.Unit]
+func (s *serviceEdit) readService() (host.ProgramSetup, error) {
+	n := s.node
+	role, isEditable := unitRoles[s.unit]
 	if !isEditable {
-		return host.ProgramSetup{}, usererr.Hint(fmt.Errorf("%s cannot be edited: only the services of the kubelet, containerd and CRI-O can", e.Unit),
-			"edit the unit by hand, and restart it on one node at a time")
+		err := fmt.Errorf("%s cannot be edited: only the services of the kubelet, containerd and CRI-O can", s.unit)
+		return host.ProgramSetup{}, usererr.Hint(err, "edit the unit by hand, and restart it on one node at a time")
 	}
-	setup, dropIns, ok := machine.DescribeService(machine.Config{Root: string(n.root)}, role, e.Unit)
+	found, dropIns, ok := machine.DescribeService(machine.Config{Root: string(n.root)}, role, s.unit)
 	if !ok {
-		return setup, fmt.Errorf("%s is not installed on this node, or one of its files cannot be read", e.Unit)
+		return found, fmt.Errorf("%s is not installed on this node, or one of its files cannot be read", s.unit)
 	}
-	for _, it := range e.Entry.Items { // one that the edit has removed
-		if path.Base(path.Dir(it.Name)) == e.Unit+".d" && path.Ext(it.Name) == ".conf" && !slices.Contains(dropIns, it.Name) {
+	for _, it := range s.Entry.Items { // the edit may have removed a drop-in
+		isDropIn := path.Base(path.Dir(it.Name)) == s.unit+".d" && path.Ext(it.Name) == ".conf"
+		if isDropIn && !slices.Contains(dropIns, it.Name) {
 			dropIns = append(dropIns, it.Name)
 		}
 	}
 	hostname, _ := n.read("/etc/hostname") // without it, a unit that uses %H is incomplete
-	e.files = content.Service{Unit: e.Unit, Hostname: strings.TrimSpace(string(hostname)), Fragment: setup.Fragment, DropIns: dropIns, Read: n.read}
-	return setup, nil
-}
-
-// contentOf returns what an edited file has after a write in a direction.
-func (e *Edit) contentOf(it journal.Item, d txn.Direction) []byte {
-	if d == txn.Forward {
-		return e.after[it.Name]
+	s.files = content.Service{
+		Unit:     s.unit,
+		Hostname: strings.TrimSpace(string(hostname)),
+		Fragment: found.Fragment,
+		DropIns:  dropIns,
+		Read:     n.read,
 	}
-	return it.Before
+	return found, nil
 }
 
 // service returns the unit as it is after a write in a direction.
-func (e *Edit) service(d txn.Direction) content.Service {
-	s := e.files
-	s.Edited = map[string][]byte{}
-	for _, it := range e.Entry.Items {
-		s.Edited[it.Name] = e.contentOf(it, d)
+func (s *serviceEdit) service(d txn.Direction) content.Service {
+	service := s.files
+	service.Edited = map[string][]byte{}
+	for _, it := range s.Entry.Items {
+		service.Edited[it.Name] = s.contentOf(it, d)
 	}
-	return s
+	return service
 }
 
-func (e *Edit) planService(_ context.Context, f *edit.File) error {
-	e.Entry.Kind, e.Unit = journal.Revert, f.Name+".service"
-	e.Entry.Program = string(unitRoles[e.Unit])
-	setup, err := e.readService()
-	if err != nil {
-		return err
+// kubeletArgsOf returns nil if a script starts the kubelet, or if the files may not show all of its flags.
+func kubeletArgsOf(s content.Service) []string {
+	service := s.Resolve()
+	if args := service.Args(); len(args) > 0 && host.RoleOf(args[0]) == host.Kubelet && !service.Incomplete {
+		return args
 	}
-	var ofUnit []edit.Change
-	edited := map[string][]byte{}
-	for _, c := range f.Changes {
-		isFlag := c.Op == edit.SetFlag || c.Op == edit.RemoveFlag
-		switch {
-		case c.Op == edit.SetRuntimeKey || c.Op == edit.SetNetworkKey:
-			err = e.changeKey(setup, c, edited)
-		case isFlag && kubeletArgsOf(e.files) == nil:
-			err = fmt.Errorf("the files of %s do not show the whole command line of a kubelet; edit the unit by hand", e.Unit)
-		case c.Op == edit.RemoveFlag && strings.TrimLeft(c.Name, "-") == "kubeconfig" && !e.hasOtherKubeconfig(c):
-			err = errors.New("without --kubeconfig the kubelet has no API server, and deletes the node's pods")
-		default:
-			ofUnit = append(ofUnit, c)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	service, err := e.files.Apply(ofUnit)
-	if err != nil {
-		return fmt.Errorf("%s: %w", e.Unit, err)
-	}
-	e.files.DropIns = service.DropIns
-	maps.Copy(edited, service.Edited)
-	for _, file := range slices.Sorted(maps.Keys(edited)) {
-		before, err := e.node.read(file)
-		if err == nil && digest(before) != digest(edited[file]) {
-			e.Main, err = cmp.Or(e.Main, file), e.add(file, before, edited[file])
-		}
-		if err != nil {
-			return err
-		}
-	}
-	e.Running = e.Main
-	e.resolveKubeletArgs()
-	return e.checkUnloadedStorage(setup)
+	return nil
 }
 
-const containerdConfig = "/etc/containerd/config.toml"
-
-// checkLoadable refuses to restart a working service whose configuration file has broken since it was loaded. A rollback
-// of the edit would not bring that service back.
-func (e *Edit) checkLoadable(d txn.Direction) error {
-	var file string
-	var isValid func([]byte) bool
-	switch {
-	case e.editsKubeletService() && e.before[kubelet].ok():
-		file, isValid = cmdline.Values(e.kubeletArgs(d))["config"], func(text []byte) bool { return len(filesettings.OfDocument(text)) > 0 }
-	case e.Unit == containerdUnit && e.restartsRuntime() && e.before[runtime].ok() && !slices.Contains(e.Configs, containerdConfig):
-		file, isValid = containerdConfig, func(text []byte) bool { _, err := content.TOMLKeys(text); return err == nil }
+func (s *serviceEdit) resolveKubeletArgs() {
+	before := kubeletArgsOf(s.service(txn.Back))
+	after := kubeletArgsOf(s.service(txn.Forward))
+	if s.unit == kubeletUnit && before != nil && after != nil {
+		s.args = map[txn.Direction][]string{txn.Back: before, txn.Forward: after}
 	}
-	if file == "" {
+}
+
+func (s *serviceEdit) readers(view) []string {
+	if s.isRuntime() {
+		return []string{runtime}
+	}
+	return []string{kubelet}
+}
+
+func (s *serviceEdit) restarts(v view) []string {
+	if s.editsOnlyNetwork() {
 		return nil
 	}
-	text, err := e.node.read(file)
-	if err == nil && !isValid(text) {
-		return usererr.Hint(fmt.Errorf("%s would not survive a restart: %s is missing or cannot be parsed", e.Unit, file), "correct that file first")
-	}
-	return err
+	return s.readers(v)
 }
 
-// previewService shows a write in a direction.
-func (e *Edit) previewService(d txn.Direction) (p txn.Preview) {
-	p.Notes = slices.Clone(e.notes)
-	for _, it := range e.Entry.Items {
-		p.Diff += txn.Diff(it.Name, e.contentOf(it, !d), it.Name, e.contentOf(it, d))
-		if d == txn.Forward && e.after[it.Name] == nil {
+func (s *serviceEdit) watch(_ txn.Direction, w *watchlist) {
+	if s.isRuntime() {
+		w.runtimeUnit = s.unit
+	}
+	for d := range s.args {
+		w.kubeconfigs[s.kubeletSetup().kubeconfig(d)] = true
+	}
+}
+
+func (s *serviceEdit) changes(d txn.Direction) []setup.Change { return s.kubeletSetup().flagChanges(d) }
+
+func (s *serviceEdit) kubeletSetup() kubeletSetup {
+	return kubeletSetup{node: s.node, editedArgs: s.args}
+}
+
+func (s *serviceEdit) preview(d txn.Direction) txn.Preview {
+	p := s.baseEdit.preview(d)
+	for _, it := range s.Entry.Items {
+		if d == txn.Forward && s.after[it.Name] == nil {
 			p.Notes = append(p.Notes, "moves "+it.Name+" out, because it would set nothing; the journal keeps it")
 		}
 	}
 	return p
 }
 
-// restartService makes systemd run the service with the content of a direction.
-func (e *Edit) restartService(ctx context.Context, d txn.Direction) error {
-	n, reader := e.node, e.readers(e.before)[0]
-	if e.editsRuntime() && !e.restartsRuntime() {
+func (s *serviceEdit) reminder() string {
+	if s.network == "" {
+		return ""
+	}
+	return "a network plugin that generates " + s.network +
+		" overwrites this edit, unless its own configuration has it too"
+}
+
+func (s *serviceEdit) review(ctx context.Context, d txn.Direction) review {
+	r := s.reviewRestarts(ctx, d)
+	if s.editsOnlyNetwork() {
+		r.notes = append(r.notes,
+			"restarts nothing: the container runtime reloads the CNI configuration, and uses it for new pods")
+	}
+	r.warnings = s.runtimeWarnings(d)
+	r.otherRefusal = s.checkLoadable(d)
+	return r
+}
+
+// checkLoadable refuses to restart a working service whose configuration file has broken since it was loaded.
+// A rollback of the edit would not bring that service back.
+func (s *serviceEdit) checkLoadable(d txn.Direction) error {
+	restartsWorkingContainerd := s.unit == containerdUnit && s.restartsRuntime() && s.before[runtime].ok()
+	switch {
+	case s.unit == kubeletUnit && s.before[kubelet].ok():
+		return s.checkParses(cmdline.Values(s.kubeletSetup().args(d))["config"], isKubeletConfig)
+	case restartsWorkingContainerd && !slices.Contains(s.configs, containerdConfig):
+		return s.checkParses(containerdConfig, isTOML)
+	}
+	return nil
+}
+
+func isKubeletConfig(text []byte) bool { return len(filesettings.OfDocument(text)) > 0 }
+
+func isTOML(text []byte) bool {
+	_, err := content.TOMLKeys(text)
+	return err == nil
+}
+
+// checkParses refuses a restart with an invalid configuration file. file may be "".
+func (s *serviceEdit) checkParses(file string, isValid func([]byte) bool) error {
+	if file == "" {
 		return nil
 	}
-	if args, isKnown := e.args[d]; isKnown {
+	text, err := s.node.read(file)
+	if err != nil || isValid(text) {
+		return err
+	}
+	return usererr.Hint(fmt.Errorf("%s would not survive a restart: %s is missing or cannot be parsed", s.unit, file),
+		"correct that file first")
+}
+
+func (s *serviceEdit) checkStart(v view, d txn.Direction) error {
+	var dir string
+	if s.args != nil {
+		dir = s.kubeletSetup().value(d, "staticPodPath")
+	}
+	// A service that runs may still fail to start pods, which its edit is meant to repair.
+	startsStopped := d == txn.Forward || s.revivesReader(v, d)
+	return errors.Join(s.checkStaticPods(v, dir, startsStopped), s.checkRuntime(v, d))
+}
+
+// activate makes systemd run the service with the content of a direction.
+func (s *serviceEdit) activate(ctx context.Context, v view, d txn.Direction) error {
+	if s.editsOnlyNetwork() {
+		return nil
+	}
+	n := s.node
+	if args, isKnown := s.args[d]; isKnown {
 		n.setKubeletArgs(args)
-		n.manifests = path.Clean(cmp.Or(e.kubeletValue(d, "staticPodPath"), n.manifests))
+		n.manifests = path.Clean(cmp.Or(s.kubeletSetup().value(d, "staticPodPath"), n.manifests))
 	}
 	if _, err := n.systemctl(ctx, "daemon-reload"); err != nil {
 		return err
 	}
-	err := n.restartUnit(ctx, e.Unit)
+	err := n.restartUnit(ctx, s.unit)
+	failedBeforeToo := d == txn.Back && !s.wasHealthy(s.readers(v)[0])
 	switch {
-	case err == nil, d == txn.Back && !slices.Contains(e.Healthy, reader): // it did not run with that content before either
+	case err == nil, failedBeforeToo:
 		return nil
-	case e.editsRuntime():
-		return fmt.Errorf("%w%s", err, prefixed("; last error: ", errorIn(n.unitLog(ctx, e.Unit))))
+	case s.isRuntime():
+		return fmt.Errorf("%w%s", err, prefixed("; last error: ", errorIn(n.unitLog(ctx, s.unit))))
 	}
 	return err
 }
 
-// unitReaders has a note for each unit of the control plane that reads an edited kubeconfig. Its restart is left to the
-// operator, because the guards need a static pod.
-func (e *Edit) unitReaders() (notes []string) {
-	for _, r := range host.Components {
-		x := program.Of(e.node.found, r)
-		if e.Kind == edit.Kubeconfig && x.HasOwnUnit() && x.Flags()["--kubeconfig"].Value == e.Main {
-			notes = append(notes, fmt.Sprintf("WARNING: %s is not restarted; to make it load the file, run: %s", r, x.Restart().Command))
-		}
-	}
-	return notes
+func (s *serviceEdit) verify(ctx context.Context, d txn.Direction) error {
+	return s.verifyRestart(ctx, d, expectation{waitsFor: s.kubeletWaitsForRuntime})
 }
 
-func (n *Node) restartUnit(ctx context.Context, unit string) error {
-	_, _ = n.systemctl(ctx, "reset-failed", unit) // or a start limit could refuse the restart
-	_, err := n.systemctl(ctx, "restart", unit)
-	return err
+var runtimeUnreachable = lazyregexp.New(`validate service connection|validate CRI|container runtime`)
+
+// kubeletWaitsForRuntime explains why the edited kubelet cannot be healthy yet, if the runtime was down before the edit
+// and still is.
+func (s *serviceEdit) kubeletWaitsForRuntime(ctx context.Context, v view) string {
+	bothWereDown := !s.before[kubelet].ok() && !s.before[runtime].ok()
+	if s.unit != kubeletUnit || !bothWereDown || v[runtime].ok() {
+		return ""
+	}
+	if !runtimeUnreachable().MatchString(errorIn(s.node.kubeletLog(ctx))) {
+		return ""
+	}
+	return "the kubelet has the new settings, " +
+		"but cannot run without the container runtime, which was down before the edit"
+}
+
+// exerciseNeeds makes the node show that it runs pods, because no table covers a unit's settings.
+func (s *serviceEdit) exerciseNeeds(view, txn.Direction) exerciseNeeds {
+	return exerciseNeeds{isRepair: true, repaired: host.Kubelet}
 }

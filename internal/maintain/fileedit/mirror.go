@@ -11,18 +11,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/restore"
-	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// findMirror looks up what a static pod last ran with. The runtime cannot tell, because the kubelet soon removes the containers
-// and logs of a pod that has lost its manifest. It returns nil if etcd does not answer, or no longer has the mirror pod.
+// findMirror looks up what a static pod last ran with. The runtime cannot tell, because the kubelet soon removes the
+// containers and logs of a pod that has lost its manifest. It returns nil if etcd does not answer, or no longer has the
+// mirror pod.
 func (n *Node) findMirror(ctx context.Context, pod *content.Pod) *restore.Mirror {
 	apiServer := pod
 	if pod.Role() != host.APIServer {
@@ -42,7 +38,8 @@ func (n *Node) findMirror(ctx context.Context, pod *content.Pod) *restore.Mirror
 	return restore.MirrorOf(stored)
 }
 
-// lastValue returns the value of a key below the prefix, or nil. For a deleted key, it searches the history since the last compaction.
+// lastValue returns the value of a key below the prefix, or nil. For a deleted key, it searches the history since the
+// last compaction.
 func (s store) lastValue(ctx context.Context, key string) (value []byte) {
 	key = path.Join(s.prefix, key)
 	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error { // the callers go on without the value
@@ -80,35 +77,4 @@ func decodePod(value []byte) (*corev1.Pod, error) {
 		return nil, err
 	}
 	return pod, pod.Unmarshal(envelope.Raw)
-}
-
-// replacesUnloadable reports whether a write replaces a manifest or kubelet configuration with which nothing can have run.
-func (e *Edit) replacesUnloadable(d txn.Direction) bool {
-	switch {
-	case d != txn.Forward:
-		return false
-	case e.Kind == edit.Manifest:
-		return !restore.IsLoadable(host.ManifestFile, e.effective(txn.Back))
-	}
-	return e.Kind == edit.KubeletConfig && len(e.settings(txn.Back)) == 0
-}
-
-// changesSinceLastRun compares the content that replaces an unloadable manifest with the mirror pod.
-func (e *Edit) changesSinceLastRun(d txn.Direction) []setup.Change {
-	if e.mirror == nil || !e.replacesUnloadable(d) {
-		return nil
-	}
-	return filesettings.Changes(filesettings.OfPod(e.mirror.Pod), e.settings(d))
-}
-
-// risksAgainstDefaults guards the content that replaces an unloadable file, if nothing shows what its program last ran with.
-func (e *Edit) risksAgainstDefaults(program condition.Program, d txn.Direction) (risks []risk) {
-	knowsLastRun := e.mirror != nil || len(e.loaded[!d]) > 0
-	if knowsLastRun || !e.replacesUnloadable(d) {
-		return nil
-	}
-	for _, r := range restore.RisksAgainstDefaults(program, e.kubeletMinor, e.settings(d), e.effective(!d), e.effective(d)) {
-		risks = append(risks, risk{r.Change, r.Hazard, setup.RowOf(program, r.Change).Dependents})
-	}
-	return risks
 }

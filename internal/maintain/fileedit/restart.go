@@ -1,0 +1,74 @@
+package fileedit
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/live/cri"
+	"github.com/ktriage/ktriage/internal/model/program"
+)
+
+// stopGraceSeconds is how long a container gets to stop.
+const stopGraceSeconds = 30
+
+// restart restarts the kubelet or a static pod's container. It also removes the container's earlier runs. With one
+// left, the kubelet's back-off could last five minutes.
+func (n *Node) restart(ctx context.Context, name string, in part) error {
+	if name == kubelet {
+		return n.restartUnit(ctx, program.Of(n.found, host.Kubelet).Restart().Unit)
+	}
+	return n.runtime(func(conn cri.Conn) (err error) {
+		for _, c := range slices.Backward(in.runs) {
+			if c.Running {
+				err = conn.Stop(ctx, c.ID, stopGraceSeconds)
+			}
+			_ = conn.Remove(ctx, c.ID) // the kubelet may be quicker
+		}
+		return err
+	})
+}
+
+func (n *Node) restartUnit(ctx context.Context, unit string) error {
+	_, _ = n.systemctl(ctx, "reset-failed", unit) // or a start limit could refuse the restart
+	_, err := n.systemctl(ctx, "restart", unit)
+	return err
+}
+
+// hasten ends the back-off of a container that has exited. Each pod gets one such start, so that a fault of its own
+// keeps its log.
+func (e *Edit) hasten(ctx context.Context, name string, in part) {
+	if !in.hasExited() || slices.Contains(e.hastened, name) {
+		return
+	}
+	e.hastened = append(e.hastened, name)
+	_ = e.node.restart(ctx, name, in) // otherwise the back-off ends by itself
+}
+
+// hastenLeaseHolders starts a scheduler or controller manager that has exited during the edit. Both exit when they
+// lose their Lease while the API server or etcd restarts. After a few edits, the back-off outlasts the verification.
+func (e *Edit) hastenLeaseHolders(ctx context.Context, v view) {
+	for _, name := range v.names() {
+		holdsLease := v.role(name) == host.Scheduler || v.role(name) == host.Controllers
+		if holdsLease && e.before[name].ok() && !slices.Contains(e.kind.readers(v), name) {
+			e.hasten(ctx, name, v[name])
+		}
+	}
+}
+
+// dependencies has the component without which each other one cannot run.
+var dependencies = map[host.Role]host.Role{
+	host.APIServer:   host.Etcd,
+	host.Controllers: host.APIServer,
+	host.Scheduler:   host.APIServer,
+}
+
+// hastenInOrder starts each component that is down, except etcd, as soon as what it needs is healthy.
+func (e *Edit) hastenInOrder(ctx context.Context, v view, down []string) {
+	for _, name := range down {
+		needed := v[string(dependencies[v.role(name)])]
+		if v.role(name) != host.Etcd && (needed.ok() || !needed.seen) {
+			e.hasten(ctx, name, v[name])
+		}
+	}
+}
