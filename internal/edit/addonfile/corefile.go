@@ -7,13 +7,16 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Directive is a server block or a plugin of a Corefile, on the lines [From, To).
 type Directive struct {
 	Name, Args string
 	From, To   int
+
+	// The arguments are in the bytes [argsStart, argsEnd) of the file, with the space in front of them.
+	argsStart, argsEnd int
+	block              []token // from its opening brace on
 }
 
 // A Corefile is the configuration of CoreDNS.
@@ -23,6 +26,8 @@ type Corefile struct {
 	Plugins []Directive // of Root
 	// Others has the plugins of each other server block, such as that of a stub domain.
 	Others [][]Directive
+
+	text string
 }
 
 // The reasons why a Corefile cannot be read.
@@ -32,38 +37,85 @@ var (
 )
 
 // ParseCorefile finds the server block of the root zone.
-func ParseCorefile(text string) (c Corefile, err error) {
-	c.Lines = strings.SplitAfter(text, "\n")
-	blocks, balanced := directives(c.Lines, 0, len(c.Lines))
-	i := slices.IndexFunc(blocks, func(b Directive) bool { return strings.HasPrefix(strings.TrimPrefix(b.Name, "dns://")+":", ".:") })
-	switch {
-	case !balanced:
+func ParseCorefile(text string) (Corefile, error) {
+	c := Corefile{Lines: strings.SplitAfter(text, "\n"), text: text}
+	blocks, isBalanced := c.directives(tokenize(text))
+	if !isBalanced {
 		return c, ErrUnbalanced
-	case i < 0 || blocks[i].To-blocks[i].From < 2:
+	}
+	root := slices.IndexFunc(blocks, isRootZone)
+	if root < 0 || blocks[root].To-blocks[root].From < 2 {
 		return c, ErrNoRootZone
 	}
-	c.Root = blocks[i]
-	c.Plugins, _ = directives(c.Lines, c.Root.From+1, c.Root.To-1)
-	for _, b := range slices.Delete(blocks, i, i+1) {
-		plugins, _ := directives(c.Lines, b.From+1, b.To-1)
-		c.Others = append(c.Others, plugins)
+	c.Root = blocks[root]
+	c.Plugins = c.pluginsOf(c.Root)
+	for _, b := range slices.Delete(blocks, root, root+1) {
+		c.Others = append(c.Others, c.pluginsOf(b))
 	}
 	return c, nil
 }
 
-// directives returns those that start at the outermost level of the lines [from, to).
-func directives(lines []string, from, to int) (out []Directive, balanced bool) {
-	depth := 0
-	for i := from; i < to && depth >= 0; i++ {
-		code, _, _ := strings.Cut(lines[i], "#")
-		if words := strings.Fields(strings.Trim(code, " \t\r\n{}")); depth == 0 && len(words) > 0 {
-			out = append(out, Directive{words[0], strings.Join(words[1:], " "), i, i + 1})
-		} else if depth > 0 && len(out) > 0 {
-			out[len(out)-1].To = i + 1
+func isRootZone(server Directive) bool {
+	return strings.HasPrefix(strings.TrimPrefix(server.Name, "dns://")+":", ".:")
+}
+
+// pluginsOf leaves out what shares a line with the server block's braces, because edits add and remove whole lines.
+func (c Corefile) pluginsOf(server Directive) []Directive {
+	var body []token
+	for _, t := range server.block {
+		if t.firstLine > server.block[0].lastLine && t.lastLine < server.To-1 {
+			body = append(body, t)
 		}
-		depth += strings.Count(code, "{") - strings.Count(code, "}")
+	}
+	plugins, _ := c.directives(body)
+	return plugins
+}
+
+// directives returns those that start at the outermost level. Only a word that is a brace opens or closes a block.
+func (c Corefile) directives(tokens []token) (out []Directive, isBalanced bool) {
+	depth := 0
+	for i, t := range tokens {
+		startsLine := i == 0 || t.firstLine > tokens[i-1].lastLine
+		isBrace := t.text == "{" || t.text == "}"
+		if depth == 0 && startsLine && !isBrace {
+			out = append(out, Directive{
+				Name:      t.text,
+				From:      t.firstLine,
+				To:        t.lastLine + 1,
+				argsStart: t.end,
+				argsEnd:   t.end,
+			})
+			continue
+		}
+		switch t.text {
+		case "{":
+			depth++
+		case "}":
+			depth--
+		}
+		if depth < 0 {
+			return out, false
+		}
+		if len(out) > 0 {
+			c.extend(&out[len(out)-1], t)
+		}
 	}
 	return out, depth == 0
+}
+
+// extend adds the next token to a directive.
+func (c Corefile) extend(d *Directive, t token) {
+	d.To = t.lastLine + 1
+	if t.text == "{" || len(d.block) > 0 {
+		d.block = append(d.block, t)
+		return
+	}
+	arg := t.text
+	if t.isQuoted {
+		arg = c.text[t.start:t.end]
+	}
+	d.Args = strings.TrimPrefix(d.Args+" "+arg, " ")
+	d.argsEnd = t.end
 }
 
 // Plugin returns the first use of a plugin.
@@ -74,11 +126,16 @@ func (c Corefile) Plugin(name string) (Directive, bool) {
 	return Directive{}, false
 }
 
-// Options returns the lines of a plugin after its first.
-func (c Corefile) Options(p Directive) string { return strings.Join(c.Lines[p.From+1:p.To], "") }
-
-// afterArguments matches a line from its block or its comment on. A brace without a space after it starts a variable.
-var afterArguments = lazyregexp.New(`(?s)\s*(\{\s.*|#.*)?$`)
+// Options returns the lines of a plugin after its first, and the words that follow the brace on its first line.
+func (c Corefile) Options(p Directive) string {
+	var firstLine string
+	for i, t := range p.block {
+		if i > 0 && t.firstLine == p.From {
+			firstLine += t.text + " "
+		}
+	}
+	return firstLine + strings.Join(c.Lines[p.From+1:p.To], "")
+}
 
 func changeCorefile(text string, change edit.Change) (string, error) {
 	c, err := ParseCorefile(text)
@@ -97,7 +154,8 @@ func changeCorefile(text string, change edit.Change) (string, error) {
 			lines = slices.Insert(lines, c.Root.To-1, "    "+change.Name+"\n")
 		}
 	case change.Op == edit.RenamePlugin:
-		named := slices.DeleteFunc(slices.Concat(c.Plugins, slices.Concat(c.Others...)), func(p Directive) bool { return p.Name != change.Name })
+		all := slices.Concat(c.Plugins, slices.Concat(c.Others...))
+		named := slices.DeleteFunc(all, func(p Directive) bool { return p.Name != change.Name })
 		if len(named) == 0 {
 			return "", fmt.Errorf("the Corefile has no plugin %q", change.Name)
 		}
@@ -109,8 +167,7 @@ func changeCorefile(text string, change edit.Change) (string, error) {
 	case change.Op == edit.RemovePlugin:
 		lines = slices.Delete(lines, p.From, p.To)
 	case change.Op == edit.SetPlugin:
-		indent, _, _ := strings.Cut(lines[p.From], p.Name)
-		lines[p.From] = indent + strings.TrimSpace(p.Name+" "+change.Value) + afterArguments().FindString(lines[p.From])
+		return text[:p.argsStart] + strings.TrimRight(" "+change.Value, " ") + text[p.argsEnd:], nil
 	}
 	return strings.Join(lines, ""), nil
 }
