@@ -48,6 +48,14 @@ func isPure(path string) bool {
 var forbidden = []string{"os/exec", "k8s.io/client-go/", "google.golang.org/grpc", "go.etcd.io/etcd/", "github.com/shirou/gopsutil",
 	module + "/collectors/live", module + "/remediate/live"}
 
+// parsers are the packages below a forbidden path that a pure package may reach for their types and parsers.
+// None of them dials. A pure package must not call those of their functions that take a file's name.
+var parsers = []string{
+	"k8s.io/client-go/tools/clientcmd/api",
+	"k8s.io/client-go/tools/clientcmd/api/v1",
+	"k8s.io/client-go/util/keyutil",
+}
+
 // direct are packages that a pure package may not import itself.
 var direct = []string{"net/http", "os", "crypto/tls", "syscall", "log"}
 
@@ -101,6 +109,9 @@ func TestWhatJudgesCannotReachTheWorld(t *testing.T) {
 			continue
 		}
 		for _, dep := range p.Deps {
+			if slices.Contains(parsers, dep) {
+				continue
+			}
 			for _, f := range forbidden {
 				if dep == strings.TrimSuffix(f, "/") || strings.HasPrefix(dep, f) {
 					t.Errorf("%s reaches %s", p.ImportPath, dep)

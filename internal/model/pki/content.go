@@ -4,11 +4,12 @@ import (
 	"crypto"
 	"crypto/sha256"
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"net/url"
 	"path"
 
+	clientcmdv1 "k8s.io/client-go/tools/clientcmd/api/v1"
+	"k8s.io/client-go/util/keyutil"
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
@@ -22,57 +23,26 @@ func Inspect(file string, content []byte) host.File {
 	if path.Ext(file) == ".conf" {
 		inspectKubeconfig(&f, content)
 	} else {
-		f.Certs, f.Keys = onlyCertificates(content), keyIn(content)
+		f.Certs = onlyCertificates(content)
+		f.Keys = keyIn(content)
 	}
 	return f
 }
 
-// kubeconfig has the fields that decide how a client connects.
-type kubeconfig struct {
-	Current  string `json:"current-context"`
-	Contexts []struct {
-		Name    string
-		Context struct{ Cluster, User string }
-	}
-	Clusters []struct {
-		Name    string
-		Cluster kubeconfigCluster
-	}
-	Users []struct {
-		Name string
-		User kubeconfigUser
-	}
-}
-
-type kubeconfigCluster struct {
-	Server     string
-	CA         []byte `json:"certificate-authority-data"`
-	CAFile     string `json:"certificate-authority"`
-	ServerName string `json:"tls-server-name"`
-	Insecure   bool   `json:"insecure-skip-tls-verify"`
-}
-
-type kubeconfigUser struct {
-	Cert                       []byte `json:"client-certificate-data"`
-	Key                        []byte `json:"client-key-data"`
-	CertFile                   string `json:"client-certificate"`
-	KeyFile                    string `json:"client-key"`
-	Token, TokenFile, Username string
-	Exec                       any
-	Provider                   any `json:"auth-provider"`
-}
-
-// current returns the cluster and the user of the current context. Either may be nil.
-func (k kubeconfig) current() (cluster *kubeconfigCluster, user *kubeconfigUser) {
-	for _, context := range k.Contexts {
-		for i, c := range k.Clusters {
-			if context.Name == k.Current && c.Name == context.Context.Cluster {
-				cluster = &k.Clusters[i].Cluster
+// currentContext returns the cluster and the user of a kubeconfig's current context. Either may be nil.
+func currentContext(config *clientcmdv1.Config) (cluster *clientcmdv1.Cluster, user *clientcmdv1.AuthInfo) {
+	for _, context := range config.Contexts {
+		if context.Name != config.CurrentContext {
+			continue
+		}
+		for i, c := range config.Clusters {
+			if c.Name == context.Context.Cluster {
+				cluster = &config.Clusters[i].Cluster
 			}
 		}
-		for i, u := range k.Users {
-			if context.Name == k.Current && u.Name == context.Context.User {
-				user = &k.Users[i].User
+		for i, u := range config.AuthInfos {
+			if u.Name == context.Context.AuthInfo {
+				user = &config.AuthInfos[i].AuthInfo
 			}
 		}
 	}
@@ -80,19 +50,24 @@ func (k kubeconfig) current() (cluster *kubeconfigCluster, user *kubeconfigUser)
 }
 
 func inspectKubeconfig(f *host.File, content []byte) {
-	var config kubeconfig
+	var config clientcmdv1.Config
 	err := yaml.Unmarshal(content, &config)
-	cluster, user := config.current()
+	cluster, user := currentContext(&config)
 	if err != nil || cluster == nil || user == nil {
-		f.Lacks, f.Custom = "cluster", len(config.Clusters) > 1 || len(config.Users) > 1
+		f.Lacks = "cluster"
+		f.Custom = len(config.Clusters) > 1 || len(config.AuthInfos) > 1
 		return
 	}
 	if u, err := url.Parse(cluster.Server); err == nil {
 		f.Server = u.Host
 	}
-	f.CA, f.Client, f.Keys, f.ClientFile = onlyCertificates(cluster.CA), onlyCertificates(user.Cert), keyIn(user.Key), user.CertFile
-	hasOtherLogin := user.Token+user.TokenFile+user.Username != "" || user.Exec != nil || user.Provider != nil
-	f.Custom = hasOtherLogin || user.KeyFile != user.CertFile || cluster.CAFile+cluster.ServerName != "" || cluster.Insecure
+	f.CA = onlyCertificates(cluster.CertificateAuthorityData)
+	f.Client = onlyCertificates(user.ClientCertificateData)
+	f.Keys = keyIn(user.ClientKeyData)
+	f.ClientFile = user.ClientCertificate
+	hasOtherLogin := user.Token+user.TokenFile+user.Username != "" || user.Exec != nil || user.AuthProvider != nil
+	hasOtherTrust := cluster.CertificateAuthority+cluster.TLSServerName != "" || cluster.InsecureSkipTLSVerify
+	f.Custom = hasOtherLogin || hasOtherTrust || user.ClientKey != user.ClientCertificate
 }
 
 func onlyCertificates(content []byte) string {
@@ -107,22 +82,9 @@ func parse(text string) []*x509.Certificate {
 
 // PrivateKey returns the first private key of a PEM file, or nil.
 func PrivateKey(content []byte) crypto.Signer {
-	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-		var key any
-		var err error
-		switch block.Type {
-		case "RSA PRIVATE KEY":
-			key, err = x509.ParsePKCS1PrivateKey(block.Bytes)
-		case "EC PRIVATE KEY":
-			key, err = x509.ParseECPrivateKey(block.Bytes)
-		case "PRIVATE KEY":
-			key, err = x509.ParsePKCS8PrivateKey(block.Bytes)
-		}
-		if signer, ok := key.(crypto.Signer); ok && err == nil {
-			return signer
-		}
-	}
-	return nil
+	key, _ := keyutil.ParsePrivateKeyPEM(content) // it is nil after an error
+	signer, _ := key.(crypto.Signer)
+	return signer
 }
 
 func keyIn(content []byte) string {

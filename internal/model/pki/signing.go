@@ -11,6 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/client-go/util/keyutil"
+
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 )
@@ -21,14 +23,13 @@ func SigningFiles(n host.Node) (public, private string) {
 	return path.Join(dir, "sa.pub"), path.Join(dir, "sa.key")
 }
 
-const publicKeyBlock = "PUBLIC KEY"
-
 // PublicKeysIn returns the public keys of a PEM file, and the public half of its private key, as PEM by their key IDs.
+// keyutil.ParsePublicKeysPEM would also take the key of a certificate, which must not come to be trusted for tokens.
 func PublicKeysIn(content []byte) map[string]string {
 	keys := map[string]string{}
 	add := func(public any) {
 		if der, err := x509.MarshalPKIXPublicKey(public); err == nil {
-			text := pem.EncodeToMemory(&pem.Block{Type: publicKeyBlock, Bytes: der})
+			text := pem.EncodeToMemory(&pem.Block{Type: keyutil.PublicKeyBlockType, Bytes: der})
 			keys[host.KeyIDs(text)[0]] = string(text)
 		}
 	}
@@ -36,7 +37,8 @@ func PublicKeysIn(content []byte) map[string]string {
 		add(private.Public())
 	}
 	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-		if public, err := x509.ParsePKIXPublicKey(block.Bytes); err == nil && block.Type == publicKeyBlock {
+		public, err := x509.ParsePKIXPublicKey(block.Bytes)
+		if err == nil && block.Type == keyutil.PublicKeyBlockType {
 			add(public)
 		}
 	}
