@@ -25,6 +25,8 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixManifest(),
 		a.fixKubeconfig(),
 		a.fixKubeletConfig(),
+		a.fixCredentials(),
+		a.fixRestartComponent(),
 		a.fixObject(),
 		a.fixThrottle(),
 		a.fixRevert(),

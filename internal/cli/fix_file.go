@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/fileedit"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -81,12 +80,10 @@ func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra
 		case len(args) > 0:
 			file.Name = args[0]
 		}
-		return a.onNodes(cmd, &f, remoteedit.Command{Edit: file.Args()[2:]}, func(ctx context.Context) error { return a.editFile(ctx, &f, file) })
+		return a.editOnNodes(cmd, &f, file)
 	}
 	f.addChanges(cmd.Flags(), append(ops, edit.Set, edit.Remove, edit.Append)...)
-	f.addTransaction(cmd.Flags())
-	f.addNodes(cmd.Flags())
-	cmd.Flags().StringVar(&f.source.HostRoot, "host-root", "", "`directory` where the node's root is mounted, if ktriage runs in a container")
+	f.addNodeEdit(cmd)
 	return cmd
 }
 
@@ -104,7 +101,7 @@ func (a *app) editFile(ctx context.Context, f *editFlags, file *edit.File) error
 	if err != nil {
 		return err
 	}
-	if err := r.Run(ctx, e.Entry, e); err != nil || f.dryRun {
+	if err := e.Run(ctx, r); err != nil || f.dryRun {
 		return err
 	}
 	if reminder := e.Reminder(); reminder != "" {

@@ -1,10 +1,14 @@
 package edit
 
-// Credentials is the kind of an edit of a kubeadm node's certificates, keys and kubeconfigs. It has no Name, and only
-// ktriage fix revert makes it.
+// Credentials is the kind of an edit of a kubeadm node's certificates, keys and kubeconfigs. It has no Name.
 const Credentials Kind = "credentials"
 
-// Changes to a node's credentials. Name is the file's path, and Value a pki.Request, which is no part of the edit's ID.
+// Renew issues kubeadm's certificates and kubeconfigs again, with the names that they have. It is the only change of
+// its edit.
+const Renew Op = "renew"
+
+// Changes to a node's credentials that only ktriage fix revert makes. Name is the file's path, and Value a pki.Request,
+// which is no part of the edit's ID.
 const (
 	Reissue      Op = "reissue"         // a leaf certificate with a new key, or a kubeconfig
 	PutBackCA    Op = "put-back-ca"     // the certificate that a CA file had earlier

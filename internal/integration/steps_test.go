@@ -89,12 +89,12 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
 		{"kcm-controller-forbidden", `^: kubectl create clusterrolebinding system:controller:replicaset-controller `, "certs"},
-		{"scheduler-forbidden", `crictl stop .*kube-apiserver`, "certs"}, // it has no access reviews to say which binding is gone
+		{"scheduler-forbidden", `: ktriage fix restart-component kube-apiserver --ssh=cp-1\n`, "certs"}, // it has no access reviews to say which binding is gone
 		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
 		{"kubeadm/kubeconfig-path", `^cp-1: ktriage fix manifest kube-controller-manager --set-flag kubeconfig=/etc/kubernetes/controller-manager.conf\n`, "vi "},
 		{"kubeadm/memory-limit", `^cp-1: ktriage fix manifest kube-apiserver --remove-limit memory\n`, "vi "},
 		{"kcm-bad-flag", `^: ktriage fix manifest kube-controller-manager --remove-flag enable-taint-manager --ssh=cp-1,cp-2\n`, "grep"},
-		{"node/node-certs-expired", `^cp-1: kubeadm certs renew all && .*crictl stop`, "ktriage certs"},
+		{"node/node-certs-expired", `^cp-1: ktriage fix credentials --renew\n`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
 		{"webhook-no-endpoints", `^: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: \n: ktriage doctor --wait`, "edit "}, // it rejects its own pods
 		{"kubeadm/webhook-uninstalled-probed", `^: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: \n: ktriage doctor --wait`, "edit "},

@@ -86,6 +86,9 @@ func Describe(c Config) (n host.Node, socket string) {
 	return s.node(), socket
 }
 
+// DescribeFiles returns what is public of the files that a machine's components read.
+func DescribeFiles(c Config) host.Files { return newSource(c, nil).files() }
+
 func first[T any](all []T, most int) []T { return all[:min(len(all), most)] }
 
 // socket finds that of the container runtime: the one that the kubelet is told to

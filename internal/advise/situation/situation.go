@@ -119,6 +119,9 @@ func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []reco
 				ok = false
 			}
 		}
+		if ok {
+			s = x.guarded(s, r)
+		}
 		switch before := len(steps); {
 		case ok && r.Then: // two repairs may end with the same step
 			steps = slices.Concat(steps[:start], advice.Add(steps[start:], s))

@@ -84,13 +84,14 @@ func (c *credentialsEdit) protectKeys() (err error) {
 
 // preview compares descriptions of the files, so that no key is printed.
 func (c *credentialsEdit) preview(d txn.Direction) (p txn.Preview) {
+	p.Notes = slices.Clone(c.notes)
 	for _, it := range c.Entry.Items {
 		from := describeCredential(it.Name, c.contentOf(it, !d))
 		to := describeCredential(it.Name, c.contentOf(it, d))
 		p.Diff += txn.Diff(it.Name, from, it.Name, to)
 	}
 	if len(c.restarted) == 0 {
-		p.Notes = []string{"restarts nothing that runs: the files are read again while in use"}
+		p.Notes = append(p.Notes, "restarts nothing that runs: the files are read again while in use")
 	}
 	if publicKeys, _ := pki.SigningFiles(c.node.found); d == txn.Forward && c.writes(publicKeys) {
 		p.Notes = append(p.Notes,

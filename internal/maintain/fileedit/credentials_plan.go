@@ -26,10 +26,17 @@ import (
 // maxKeySize is many times that of a 4096-bit RSA key.
 const maxKeySize = 64 << 10
 
-// plan computes the new files. It writes only the paths of kubeadm's leaf credentials, CAs and sa.pub, whatever the
-// edit names.
 func (c *credentialsEdit) plan(ctx context.Context, f *edit.File) error {
 	c.Entry.Kind = journal.Revert
+	if hasOp(f, edit.Renew) {
+		return c.planRenewal(ctx, f)
+	}
+	return c.planRequests(ctx, f)
+}
+
+// planRequests computes the new files. It writes only the paths of kubeadm's leaf credentials, CAs and sa.pub, whatever
+// the edit names.
+func (c *credentialsEdit) planRequests(ctx context.Context, f *edit.File) error {
 	all := pki.Credentials(c.node.found)
 	publicKeys, _ := pki.SigningFiles(c.node.found)
 	var rotatedCAs []string

@@ -53,6 +53,15 @@
 // certificate. The components get 90 seconds to recover. If one that was down before stays down, the edit is kept as
 // not verified.
 //
+// A renewal needs no diagnosis. The node reads its own certificates, and issues each again with its subject and names.
+//
+// # Restarts
+//
+// A restart changes no file. It has the guards and the verification of an edit that restarts the same program. A static
+// pod must also have one manifest, run with that manifest's flags, and name no configuration file that cannot be
+// parsed. No edit of the program's files may be unfinished. The journal has an entry only while the restart runs, or if
+// ktriage was killed meanwhile. An undo of that entry only ends it.
+//
 // # Verification
 //
 // An edit that restarts a working kubelet gets at most 4 minutes, because Kubernetes evicts the pods of a node that is

@@ -51,8 +51,16 @@ type Edit struct {
 	working   []string // what the last verification saw work
 }
 
+// Run makes the edit as a transaction.
+func (e *Edit) Run(ctx context.Context, runner txn.Runner) error {
+	return e.kind.conclude(ctx, runner, runner.Run(ctx, e.Entry, e))
+}
+
 // State implements txn.Target.
-func (e *Edit) State(context.Context) (txn.State, error) {
+func (e *Edit) State(context.Context) (txn.State, error) { return e.kind.state() }
+
+// stateOfFiles says which content the edit's files have.
+func (e *Edit) stateOfFiles() (txn.State, error) {
 	allOld := true
 	allNew := true
 	for _, it := range e.Entry.Items {
@@ -88,8 +96,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 		if err := e.saveRecord(); err != nil {
 			return p, err
 		}
-	} else if e.kind.hasNothingToUndo(ctx) {
-		return txn.Preview{Notes: []string{"the files have their previous content; this only ends the edit"}}, nil
+	} else if why := e.kind.whyNothingToUndo(ctx); why != "" {
+		return txn.Preview{Notes: []string{why + "; this only ends the edit"}}, nil
 	}
 	r := e.kind.review(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -25,6 +26,8 @@ type planner interface {
 	target(f *edit.File) string
 	// plan adds the files of the edit, with their new content.
 	plan(ctx context.Context, f *edit.File) error
+	// hasEffect reports whether the planned edit would do anything.
+	hasEffect() bool
 	// noteBefore keeps what the later steps must know of the node before the edit.
 	noteBefore(ctx context.Context)
 	save(r *record)
@@ -61,14 +64,16 @@ type guard interface {
 	checkStart(v view, d txn.Direction) error
 	// hold returns any other reason not to write without the operator.
 	hold(ctx context.Context, v view, d txn.Direction) error
-	// hasNothingToUndo reports whether an undo would only end the journal's entry.
-	hasNothingToUndo(ctx context.Context) bool
+	// whyNothingToUndo says why an undo would only end the journal's entry, or returns "".
+	whyNothingToUndo(ctx context.Context) string
 	// whyFinal says why the edit cannot be undone, or returns "".
 	whyFinal() string
 }
 
 // An activator puts an edit into effect, and verifies it.
 type activator interface {
+	// state says how much of the edit is in effect.
+	state() (txn.State, error)
 	// outdated returns the processes or sandboxes that a write must replace.
 	outdated(v view, d txn.Direction, state txn.State) map[string]bool
 	write(d txn.Direction) error
@@ -77,6 +82,8 @@ type activator interface {
 	verify(ctx context.Context, d txn.Direction) error
 	// exerciseNeeds returns what the kind adds to the exercises of the changed settings.
 	exerciseNeeds(v view, d txn.Direction) exerciseNeeds
+	// conclude takes the result of the edit's transaction, and returns the one for the operator.
+	conclude(ctx context.Context, runner txn.Runner, err error) error
 }
 
 // newEdit returns an empty edit. It is the only function that chooses by edit.Kind.
@@ -104,6 +111,8 @@ func (n *Node) newEdit(name edit.Kind) (*Edit, error) {
 		e.kind = &serviceEdit{baseEdit: base}
 	case edit.Credentials:
 		e.kind = &credentialsEdit{baseEdit: base}
+	case edit.RestartComponent:
+		e.kind = &restartEdit{baseEdit: base}
 	default:
 		return nil, fmt.Errorf("this version of ktriage does not know edits of the kind %q", name)
 	}
@@ -112,6 +121,10 @@ func (n *Node) newEdit(name edit.Kind) (*Edit, error) {
 
 // baseEdit has the methods of a kind that writes its files and restarts their readers. Every kind embeds it.
 type baseEdit struct{ *Edit }
+
+func (b baseEdit) hasEffect() bool {
+	return slices.ContainsFunc(b.Entry.Items, func(it journal.Item) bool { return it.After != digest(it.Before) })
+}
 
 func (baseEdit) noteBefore(context.Context) {}
 
@@ -156,9 +169,11 @@ func (b baseEdit) hold(ctx context.Context, v view, _ txn.Direction) error {
 	return b.holdForQuorum(ctx, v, v.names())
 }
 
-func (baseEdit) hasNothingToUndo(context.Context) bool { return false }
+func (baseEdit) whyNothingToUndo(context.Context) string { return "" }
 
 func (baseEdit) whyFinal() string { return "" }
+
+func (b baseEdit) state() (txn.State, error) { return b.stateOfFiles() }
 
 func (b baseEdit) outdated(v view, _ txn.Direction, _ txn.State) map[string]bool {
 	processes := map[string]bool{}
@@ -183,3 +198,5 @@ func (b baseEdit) verify(ctx context.Context, d txn.Direction) error {
 }
 
 func (baseEdit) exerciseNeeds(view, txn.Direction) exerciseNeeds { return exerciseNeeds{} }
+
+func (baseEdit) conclude(_ context.Context, _ txn.Runner, err error) error { return err }

@@ -81,9 +81,11 @@ func (m *manifestEdit) staysOut(it journal.Item) bool {
 	return it.After == "" && it.Name != m.runningFile && m.node.checkEtcdStart(copied) != nil
 }
 
-func (m *manifestEdit) hasNothingToUndo(ctx context.Context) bool {
-	state, _ := m.State(ctx) // it is Changed after an error
-	return state == txn.Before
+func (m *manifestEdit) whyNothingToUndo(ctx context.Context) string {
+	if state, _ := m.State(ctx); state == txn.Before { // it is Changed after an error
+		return "the files have their previous content"
+	}
+	return ""
 }
 
 func (m *manifestEdit) whyFinal() string {

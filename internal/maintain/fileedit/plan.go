@@ -35,8 +35,7 @@ func (n *Node) Plan(ctx context.Context, f *edit.File) (*Edit, error) {
 	if err := e.kind.plan(ctx, f); err != nil {
 		return nil, err
 	}
-	isChanged := func(it journal.Item) bool { return it.After != digest(it.Before) }
-	if !slices.ContainsFunc(e.Entry.Items, isChanged) {
+	if !e.kind.hasEffect() {
 		return nil, fmt.Errorf("%s: %w", e.Entry.Target, txn.ErrNoChange)
 	}
 	return e, nil

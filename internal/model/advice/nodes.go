@@ -39,8 +39,8 @@ func (s Step) repeatable() bool {
 
 func (s Step) sameElsewhere(o Step) bool {
 	same := s.Line.Text == o.Line.Text
-	if s.editsFile() && o.editsFile() {
-		same = slices.Equal(s.Action.Args(), o.Action.Args())
+	if s.nodeEdit() != nil && o.nodeEdit() != nil {
+		same = slices.Equal(s.nodeEdit().Args(), o.nodeEdit().Args())
 	}
 	return same && o.repeatable() && s.What == o.What && slices.Equal(s.Needs, o.Needs)
 }
@@ -50,13 +50,19 @@ func (s Step) editsFile() bool {
 	return ok
 }
 
+// nodeEdit returns the edit that the step's command makes on a node, or nil.
+func (s Step) nodeEdit() *edit.File {
+	file, _ := s.Action.(*edit.File)
+	return cmp.Or(file, s.Equivalent)
+}
+
 // reach gives the edit of a file --ssh, unless ktriage ran on its only node.
 func (s *Step) reach(at command.Place) {
 	nodes := s.Place.Nodes
-	if !s.editsFile() || len(nodes) == 0 {
+	if s.nodeEdit() == nil || len(nodes) == 0 {
 		return
 	}
-	args := s.Action.Args()
+	args := s.nodeEdit().Args()
 	if edit.IsRevertCommand(args) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
 		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))

@@ -28,6 +28,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
 
@@ -40,7 +41,10 @@ type Step struct {
 	Recipe        string
 	// Action is what Line was rendered from, unless that was a template.
 	Action checks.Action
-	Line   command.Line
+	// Equivalent is the edit that Line has in place of the template's shell command. It is not an Action, so a restart
+	// or a renewal does not come to outrank the repair of a file.
+	Equivalent *edit.File
+	Line       command.Line
 	// Assumed says that Line is written for kubeadm, as the distribution was not recognised.
 	Assumed bool
 
