@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -38,14 +39,14 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	}
 	describeChange(v, x, now)
 	s := setup.Suspect{
-		Setting: x.Name, File: x.File, Old: x.Others, New: x.Value, Source: strings.Join(x.Siblings, ", "),
+		Setting: x.Name, File: x.File, Old: x.Good, New: x.Value, Source: strings.Join(x.GoodFrom, ", "),
 		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: append(mentions(x), setup.ErrorWords(x.Name)...),
 	}
 	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
 	if x.Program == condition.Runtime || (x.Program == condition.Kubelet && x.Aspect == sibling.UnitSettings) {
 		s.Serves = []condition.Kind{condition.StartPodsFails}
 	}
-	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Others, x.Value)
+	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Good, x.Value)
 	s.Needed = x.Needed && x.Edit == setup.Removed
 	s.Conflicts = x.Fit == sibling.Conflicts
 	if x.Fit == sibling.Bystander { // the error names both sides of the conflict
@@ -65,7 +66,7 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 		v.With(impact.Unit, x.Unit)
 	}
 	_, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
-	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Others != ""
+	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Good != ""
 }
 
 // Changed is OfChange for the first of an instance's differences that is in a file, or else for the file.
@@ -118,7 +119,7 @@ func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
 // describeSetting continues the name of the instance that has a change.
 func describeSetting(x sibling.Change, ago string) string {
 	show := func(value string) string { return collectors.OneLine(setup.RedactValue(x.Name, value), 120) }
-	value, good, source := show(x.Value), show(x.Others), checks.List(x.Siblings, 3)
+	value, good, source := show(x.Value), show(x.Good), checks.List(x.GoodFrom, 3)
 	switch {
 	case x.Edit == setup.Touched && x.Flag != "":
 		return fmt.Sprintf("depends on %s (--%s), which was changed %s ago", x.File, x.Flag, ago)
@@ -130,7 +131,7 @@ func describeSetting(x sibling.Change, ago string) string {
 		return fmt.Sprintf("has a volumeMount for %s%s", x.Name, whereas(x.Difference, ""))
 	case x.Value == "":
 		return fmt.Sprintf("has no %s%s", x.Name, whereas(x.Difference, good))
-	case x.Others == "" && (source == sibling.UnitFile || source == sibling.Upstream):
+	case x.Good == "" && (source == sibling.UnitFile || source == sibling.Upstream):
 		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
 	case x.Aspect.IsOfService():
 		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(x.Difference, good))
@@ -147,14 +148,14 @@ func describeSetting(x sibling.Change, ago string) string {
 // whereas continues a sentence about a setting with the value that it has elsewhere, which is empty if it is not set there.
 func whereas(d sibling.Difference, good string) string {
 	var set, unset, valued string
-	switch source := checks.List(d.Siblings, 3); {
+	switch source := checks.List(d.GoodFrom, 3); {
 	case source == sibling.Kubeadm:
 		set, unset, valued = ", which kubeadm sets", ", which kubeadm does not set", ", but kubeadm sets it to %s"
-	case source == sibling.LastHealthy, d.Source == sibling.Backup:
+	case source == sibling.LastHealthy, d.Source == baseline.Backup:
 		set, unset, valued = ", which was set in "+source, ", which was not set in "+source, ", but it was %s in "+source
 	case source == sibling.Upstream:
 		set, unset, valued = ", which is set by default", ", which is not set by default", ", but the default is %s"
-	case source == sibling.UnitFile, d.Source == sibling.NodeSetup:
+	case source == sibling.UnitFile, d.Source == baseline.NodeSetup:
 		set, unset, valued = ", which "+source+" sets", ", which "+source+" does not set", ", but "+source+" has %s"
 	default:
 		set, unset, valued = ", which is set on "+source, ", which is not set on "+source, ", but it is %s on "+source
@@ -205,7 +206,7 @@ func mentions(x sibling.Change) (words [][]string) {
 		if _, address, isURL := strings.Cut(part, "://"); isURL {
 			part = address
 		}
-		if len(part) >= distinctive && !setup.HasWord(x.Others, part) && x.Aspect != sibling.MountPaths && x.Edit != setup.Custom && !commonplace(x, part) {
+		if len(part) >= distinctive && !setup.HasWord(x.Good, part) && x.Aspect != sibling.MountPaths && x.Edit != setup.Custom && !commonplace(x, part) {
 			all = append(all, part)
 		}
 	}

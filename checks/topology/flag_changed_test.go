@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -25,13 +26,13 @@ func TestOnlyADistinctiveValueTiesAFlagToAnError(t *testing.T) {
 
 func TestChangeHasRedactedValues(t *testing.T) {
 	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-	x.Difference = sibling.Difference{Aspect: sibling.Flags, Name: "--secure-port", Value: "1", Others: "6443", Siblings: []string{"cp-2"}, File: "/m.yaml"}
+	x.Difference = sibling.Difference{Aspect: sibling.Flags, Name: "--secure-port", Value: "1", Good: "6443", GoodFrom: []string{"cp-2"}, File: "/m.yaml"}
 	f, _ := OfChange(x, time.Time{})
 	got, err := json.Marshal(f.Change)
 	if want := `{"setting":"--secure-port","file":"/m.yaml","old":"6443","new":"1","source":"cp-2"}`; err != nil || string(got) != want {
 		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
-	x.Name, x.Value, x.Others = "--password", "hunter2new", "hunter2old"
+	x.Name, x.Value, x.Good = "--password", "hunter2new", "hunter2old"
 	if f, _ = OfChange(x, time.Time{}); strings.Contains(f.Change.Old+f.Change.New+f.Summary, "hunter2") {
 		t.Errorf("got a password in %q or %+v", f.Summary, f.Change)
 	}
@@ -39,7 +40,7 @@ func TestChangeHasRedactedValues(t *testing.T) {
 
 func TestAChangeNamesItsBackup(t *testing.T) {
 	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-	x.Difference = sibling.Difference{Name: "--secure-port", Value: "1", Others: "6443", Source: sibling.Backup, Siblings: []string{"the backup /root/a.bak"}}
+	x.Difference = sibling.Difference{Name: "--secure-port", Value: "1", Good: "6443", Source: baseline.Backup, GoodFrom: []string{"the backup /root/a.bak"}}
 	if f, _ := OfChange(x, time.Time{}); !strings.Contains(f.Summary, "has --secure-port=1, but it was 6443 in the backup /root/a.bak") {
 		t.Errorf("got %q", f.Summary)
 	}

@@ -32,7 +32,7 @@ func (j Judge) listChanges(r Result) Result {
 	changes := sibling.Read(all).Changes(r.Stored())
 	errors := errorsOf(r.Findings)
 	for n, x := range changes {
-		if x.Others != sibling.IsSet && !x.Theirs {
+		if x.Good != sibling.IsSet && !x.Theirs {
 			changes[n].List = setup.RepairOfList(x.Forward(), errors)
 		}
 	}

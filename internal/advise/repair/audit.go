@@ -16,7 +16,7 @@ func waitsForAudit(f checks.Finding) bool {
 }
 
 // batchAudit takes the audit webhook out of the path of requests. Unlike the removal of its flags, that keeps auditing on.
-func (p patient) batchAudit() checks.Remedy {
+func (p faultyPod) batchAudit() checks.Remedy {
 	r := p.edit("set --"+auditMode+"=batch, so that requests no longer wait for the audit webhook; repair the webhook afterwards", setFlag(auditMode, "batch"))
 	r.Unless, r.Cost.GivesUp = "every audit event must be delivered", "the audit events that do not fit into the buffer while the webhook is slow or down"
 	return r

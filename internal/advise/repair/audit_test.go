@@ -13,7 +13,7 @@ import (
 func TestABlockingAuditWebhookIsMadeToBatchOnEveryReplica(t *testing.T) {
 	slow := checks.Finding(*new(checks.Verdict).Flag(budget.AtBackend).With(condition.FlagName, "audit-webhook-config-file", auditMode))
 	blocking := withFlag("--audit-webhook-mode=blocking")
-	p := patient{pod: parse(blocking, "cp-1")}
+	p := faultyPod{pod: parse(blocking, "cp-1")}
 	file := p.repair(slow).Action.(*edit.File)
 	if got, want := strings.Join(file.Args(), " "), "fix manifest kube-apiserver --set-flag audit-webhook-mode=batch"; got != want {
 		t.Errorf("got %q, want %q", got, want)

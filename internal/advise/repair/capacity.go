@@ -38,7 +38,7 @@ func (c capacity) effective(value string) string {
 }
 
 func (c capacity) precondition(x sibling.Change) string {
-	return fmt.Sprintf(fits[c.kind], c.effective(x.Others))
+	return fmt.Sprintf(fits[c.kind], c.effective(x.Good))
 }
 
 // lowersCapacity reports whether undoing a change may leave less room than there is now.
@@ -54,10 +54,10 @@ func lowersCapacity(x sibling.Change) (capacity, bool) {
 	}
 	if c.kind == setup.EvictionThreshold {
 		// An absent threshold counts as none, since it has no default while another signal is set.
-		return c, setup.MayRaiseThreshold(setup.Change{From: x.Value, To: c.effective(x.Others)})
+		return c, setup.MayRaiseThreshold(setup.Change{From: x.Value, To: c.effective(x.Good)})
 	}
 	present, presentErr := resource.ParseQuantity(c.effective(x.Value))
-	restored, restoredErr := resource.ParseQuantity(c.effective(x.Others))
+	restored, restoredErr := resource.ParseQuantity(c.effective(x.Good))
 	switch {
 	case restoredErr != nil: // a list, as in cpu=1,memory=1Gi
 		return c, true

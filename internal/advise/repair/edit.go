@@ -21,7 +21,7 @@ func plain(values ...string) bool {
 }
 
 // edit returns the remedy that changes the manifest.
-func (p patient) edit(title string, changes ...edit.Change) checks.Remedy {
+func (p faultyPod) edit(title string, changes ...edit.Change) checks.Remedy {
 	file := &edit.File{Kind: edit.Manifest, Name: p.name, Changes: changes}
 	r := checks.Remedy{
 		Title: title, Action: file,

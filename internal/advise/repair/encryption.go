@@ -13,7 +13,7 @@ const encryptionFlag = "encryption-provider-config"
 
 // restoreEncryption gives an API server that finds encrypted data its lost EncryptionConfiguration back. That is the file that the
 // healthy replicas name, or else the only one on the node.
-func (p patient) restoreEncryption() checks.Remedy {
+func (p faultyPod) restoreEncryption() checks.Remedy {
 	if p.component != string(host.APIServer) || p.flags[encryptionFlag] != "" {
 		return checks.Remedy{}
 	}

@@ -20,7 +20,7 @@ func TestALostEncryptionFlagIsSetOnlyIfItsFileIsKnown(t *testing.T) {
 		{[]host.EncryptionFile{a, b}, nil, ""},
 		{[]host.EncryptionFile{a, b}, []pod{replica}, b.Path + " --mount " + b.Path + " --mount /run/kms"},
 	} {
-		p := patient{pod: parse(healthy, "cp-1"), replicas: tt.replicas}
+		p := faultyPod{pod: parse(healthy, "cp-1"), replicas: tt.replicas}
 		p.encryption = tt.files
 		got := ""
 		if r := p.restoreEncryption(); r.Action != nil {

@@ -13,7 +13,7 @@ import (
 // restored returns a change whose good value is the one to write. For a list, that keeps the entries which are not at fault.
 func restored(x sibling.Change) sibling.Change {
 	if x.List.Value != "" {
-		x.Others = x.List.Value
+		x.Good = x.List.Value
 		x.Mounts = nil
 	}
 	return x

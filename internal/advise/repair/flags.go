@@ -27,7 +27,7 @@ var weighty = lazyregexp.New(`encr|auth|admi|account|etcd|cert|key|ca-|tls|data|
 var drastic = lazyregexp.New(`skip|insecure|auto-tls|always-allow|^etcd-prefix|overrides|^config-file|^discovery|cluster-token|^wal-dir`)
 
 // unknownFlag corrects a mistyped or renamed flag, or removes one that the component can do without.
-func (p patient) unknownFlag(name string) checks.Remedy {
+func (p faultyPod) unknownFlag(name string) checks.Remedy {
 	if !plain(name) {
 		return checks.Remedy{}
 	}
@@ -60,7 +60,7 @@ func (p patient) unknownFlag(name string) checks.Remedy {
 
 // introducing makes an edit a decision if it puts a flag into effect that the replicas must have too. The first API server
 // to encrypt writes objects that the others cannot read.
-func (p patient) introducing(name string, r checks.Remedy) checks.Remedy {
+func (p faultyPod) introducing(name string, r checks.Remedy) checks.Remedy {
 	if stateful(name) && slices.ContainsFunc(p.replicas, func(q pod) bool { _, set := q.flags[name]; return !set }) {
 		r.If = "the other replicas, which lack --" + name + ", can read what this replica will write or issue"
 	}
@@ -77,7 +77,7 @@ func borrowing(name string, r checks.Remedy) checks.Remedy {
 
 // meant returns the only flag that the pod lacks and that a rejected name resembles, or "". Those of kubeadm and the
 // replicas come before the others of its release.
-func (p patient) meant(name string) string {
+func (p faultyPod) meant(name string) string {
 	if _, ok := lifecycle.LookupFlag(lifecycle.Program(p.component), name); ok {
 		return "" // it is spelled as another release has it
 	}
@@ -119,7 +119,7 @@ func typo(got, right string) bool {
 }
 
 // dropGate takes a feature gate out of --feature-gates, which leaves it at its default.
-func (p patient) dropGate(gate string) checks.Remedy {
+func (p faultyPod) dropGate(gate string) checks.Remedy {
 	if !plain(gate) || !strings.Contains(p.flags["feature-gates"], gate+"=") {
 		return checks.Remedy{}
 	}
@@ -127,7 +127,7 @@ func (p patient) dropGate(gate string) checks.Remedy {
 }
 
 // restoreFlag gives a flag with an invalid value the one that the healthy replicas have. errors are those of the pod.
-func (p patient) restoreFlag(name, errors string) checks.Remedy {
+func (p faultyPod) restoreFlag(name, errors string) checks.Remedy {
 	value := agreed(p.replicas, func(q pod) string { return q.flags[name] })
 	if old, set := p.flags[name]; !set || old == value || !plain(name, value) || ownValue().MatchString(name) {
 		return checks.Remedy{}
@@ -136,9 +136,9 @@ func (p patient) restoreFlag(name, errors string) checks.Remedy {
 }
 
 // likeReplicas gives a flag the replicas' value, which is empty if they lack it. A list keeps the entries that are not at fault.
-func (p patient) likeReplicas(name, value, errors, title string) checks.Remedy {
+func (p faultyPod) likeReplicas(name, value, errors, title string) checks.Remedy {
 	x := sibling.Change{Program: condition.Program(p.component)}
-	x.Difference = sibling.Difference{Name: "--" + name, Value: p.flags[name], Others: value}
+	x.Difference = sibling.Difference{Name: "--" + name, Value: p.flags[name], Good: value}
 	x.List = setup.RepairOfList(x.Forward(), errors)
 	x = restored(x)
 	if len(x.List.Undecided) > 0 || setup.Opens(x.Program, x.Back(), func(flag string) string { return p.flags[flag] }) {
@@ -147,8 +147,8 @@ func (p patient) likeReplicas(name, value, errors, title string) checks.Remedy {
 	if len(x.List.Edits) > 0 {
 		title = restoringEntries(x)
 	}
-	change := setFlag(name, x.Others)
-	if x.Others == "" {
+	change := setFlag(name, x.Good)
+	if x.Good == "" {
 		change = removeFlag(name)
 	}
 	r := p.edit(title, change)
@@ -161,7 +161,7 @@ var ownValue = lazyregexp.New(`address|urls|^name$|^initial-|^etcd-servers|hostn
 
 // align undoes the only difference between the flags of a pod that rejects its configuration and those of its
 // healthy replicas. It drops no flag that security or stored data may depend on.
-func (p patient) align(errors string) checks.Remedy {
+func (p faultyPod) align(errors string) checks.Remedy {
 	var odd []string
 	for _, name := range p.flagNames() {
 		same := slices.ContainsFunc(p.replicas, func(q pod) bool { v, set := q.flags[name]; return set && v == p.flags[name] })
@@ -191,7 +191,7 @@ func stateful(name string) bool {
 var defaultQPS = map[string]float64{"kube-controller-manager": 20, "kube-scheduler": 50}
 
 // defaultRate removes a client rate limit that is below the default, and doubles any other.
-func (p patient) defaultRate() checks.Remedy {
+func (p faultyPod) defaultRate() checks.Remedy {
 	qps, err := strconv.ParseFloat(p.flags["kube-api-qps"], 64)
 	if err != nil || qps <= 0 || qps >= defaultQPS[p.component] {
 		return p.doubleRate()
@@ -205,7 +205,7 @@ func (p patient) defaultRate() checks.Remedy {
 
 // defaultControllers puts back the * that an override of --controllers dropped. A list that names one of the
 // workload controllers was meant to be complete, and one that names any other default controller may have been.
-func (p patient) defaultControllers() checks.Remedy {
+func (p faultyPod) defaultControllers() checks.Remedy {
 	list := p.flags["controllers"]
 	if !plain(list) || strings.Contains(list, "*") || strings.Contains(list, "deployment") || strings.Contains(list, "replicaset") {
 		return checks.Remedy{}

@@ -44,7 +44,7 @@ func Manifest(s *collectors.Snapshot, f checks.Finding, of Subject) []checks.Rem
 
 // sharesFault reports whether a replica has the flags that an edit corrects, and suffers from them. A standby is Ready
 // with the flags that cripple the leader.
-func (p patient) sharesFault(q pod, f checks.Finding, changes []edit.Change) bool {
+func (p faultyPod) sharesFault(q pod, f checks.Finding, changes []edit.Change) bool {
 	staysReady := shows(f, condition.ControllerDisabled) || shows(f, condition.ClientThrottled) || waitsForAudit(f)
 	if (q.healthy && !staysReady) || q.image != p.image {
 		return false
@@ -64,7 +64,7 @@ func shows(f checks.Finding, k condition.Kind) bool {
 	return f.Observation.Kind == k || f.Observation.Blames == k
 }
 
-func (p patient) repair(f checks.Finding) checks.Remedy {
+func (p faultyPod) repair(f checks.Finding) checks.Remedy {
 	value := func(k condition.Key) string { return cmp.Or(f.Values(k)...) }
 	is := func(k condition.Kind) bool { return shows(f, k) }
 	switch {
@@ -103,7 +103,7 @@ func (p patient) repair(f checks.Finding) checks.Remedy {
 }
 
 // untab indents the flags as kubeadm does, if an editor put a tab before one.
-func (p patient) untab() checks.Remedy {
+func (p faultyPod) untab() checks.Remedy {
 	if !strings.Contains(p.broken, "tab character") {
 		return checks.Remedy{}
 	}
@@ -112,7 +112,7 @@ func (p patient) untab() checks.Remedy {
 
 // missingFile corrects a path, or mounts a file that is on the node but not in the container. similar is the name of a file
 // beside it that is one typo away, if there is one.
-func (p patient) missingFile(file, similar string) checks.Remedy {
+func (p faultyPod) missingFile(file, similar string) checks.Remedy {
 	names := p.flagNames()
 	i := slices.IndexFunc(names, func(name string) bool { return p.flags[name] == file })
 	if i < 0 || !plain(file) || !path.IsAbs(file) {
@@ -141,7 +141,7 @@ func (p patient) missingFile(file, similar string) checks.Remedy {
 }
 
 // repoint corrects every flag that names a file.
-func (p patient) repoint(title, old, new string) checks.Remedy {
+func (p faultyPod) repoint(title, old, new string) checks.Remedy {
 	var changes []edit.Change
 	for _, name := range p.flagNames() {
 		if p.flags[name] == old {
@@ -152,7 +152,7 @@ func (p patient) repoint(title, old, new string) checks.Remedy {
 }
 
 // restoreImage goes back to the image of the healthy replicas, or to the release of the node's other components.
-func (p patient) restoreImage() checks.Remedy {
+func (p faultyPod) restoreImage() checks.Remedy {
 	image, source := agreed(p.replicas, func(q pod) string { return q.image }), "the other replicas run"
 	isEtcd := func(q pod) bool { return q.component == string(cluster.RoleEtcd) }
 	if image == "" && !isEtcd(p.pod) {
@@ -193,7 +193,7 @@ func minorsApart(a, b string) int {
 const deliberate = 2 << 30
 
 // lift removes a resource limit. A higher one is a decision, since the node may lack that memory.
-func (p patient) lift(name, limit string) checks.Remedy {
+func (p faultyPod) lift(name, limit string) checks.Remedy {
 	q, err := resource.ParseQuantity(limit)
 	if err != nil || q.Sign() <= 0 {
 		return checks.Remedy{}

@@ -57,8 +57,8 @@ func podsOf(l *entity.List) (out []pod) {
 
 func (p pod) is(q pod) bool { return p.name == q.name && p.node == q.node }
 
-// A patient is a pod with a fault, and the healthy pods to compare it with.
-type patient struct {
+// A faultyPod is a pod with a fault, and the healthy pods to compare it with.
+type faultyPod struct {
 	pod
 	replicas   []pod // of its component, on other nodes
 	neighbours []pod // of other components, on its node
@@ -69,7 +69,7 @@ type Subject struct{ Component, Node, Pod string }
 
 // find returns the pod of a subject. A node can have several of one component, such as etcd and etcd-events; then it
 // is the one that is named, or else the only one that fails.
-func find(all []pod, of Subject) (p patient, found bool) {
+func find(all []pod, of Subject) (p faultyPod, found bool) {
 	here := slices.DeleteFunc(slices.Clone(all), func(x pod) bool {
 		return x.component != of.Component || x.node != of.Node || of.Pod != "" && of.Pod != x.name+"-"+x.node
 	})

@@ -14,7 +14,7 @@ import (
 
 // renamed replaces a flag with its successor. A program names only the first flag that it rejects, so the edit
 // covers the others that went in the same release.
-func (p patient) renamed(rejected string) (_ checks.Remedy, renamed bool) {
+func (p faultyPod) renamed(rejected string) (_ checks.Remedy, renamed bool) {
 	if flag, gate := p.successor(rejected); flag+gate == "" {
 		return checks.Remedy{}, false
 	}

@@ -18,7 +18,7 @@ func TestAFlagIsCorrectedToOneOfItsRelease(t *testing.T) {
 		{"kube-apiserver", "v1.34.3", "cloud-providr", "remove --cloud-providr"},
 		{"kube-controller-manager", "v1.34.3", "experimental-cluster-signing-duration", "correct --experimental-cluster-signing-duration to --cluster-signing-duration"},
 	} {
-		p := patient{pod: pod{component: tc.component, name: tc.component, image: tc.component + ":" + tc.tag, flags: map[string]string{tc.flag: "1"}}}
+		p := faultyPod{pod: pod{component: tc.component, name: tc.component, image: tc.component + ":" + tc.tag, flags: map[string]string{tc.flag: "1"}}}
 		if got := p.unknownFlag(tc.flag).Title; got != tc.want {
 			t.Errorf("%s: got %q, want %q", p.image, got, tc.want)
 		}
@@ -27,7 +27,7 @@ func TestAFlagIsCorrectedToOneOfItsRelease(t *testing.T) {
 
 func TestACorrectionThatLeadsToOtherDataIsADecision(t *testing.T) {
 	for component, flag := range map[string]string{"kube-apiserver": "etcd-prefx", "etcd": "initial-cluster-tokn"} {
-		p := patient{pod: pod{component: component, name: component, flags: map[string]string{flag: "x"}}}
+		p := faultyPod{pod: pod{component: component, name: component, flags: map[string]string{flag: "x"}}}
 		if r := p.unknownFlag(flag); r.If == "" || (r.Action == nil) != (component == "etcd") {
 			t.Errorf("%s: got %+v, want a condition, and a manual edit only for etcd", flag, r)
 		}

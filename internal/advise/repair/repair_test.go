@@ -168,7 +168,7 @@ func TestEdits(t *testing.T) {
 		{name: "tab", manifest: with("    - --event", "\t- --event"), finding: of(condition.ManifestInvalid), want: healthy},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			r := patient{parse(tc.manifest, "cp-1"), tc.replicas, tc.neighbours}.repair(tc.finding)
+			r := faultyPod{parse(tc.manifest, "cp-1"), tc.replicas, tc.neighbours}.repair(tc.finding)
 			if tc.want == none || r.Action == nil {
 				if (tc.want == none) != (r.Action == nil) {
 					t.Fatalf("got %+v", r)
@@ -191,7 +191,7 @@ func TestEdits(t *testing.T) {
 func TestDefaultRate(t *testing.T) {
 	for qps, lowered := range map[string]bool{"1": true, "-1": false} {
 		manifest := withFlag("--kube-api-qps=" + qps + "\n    - --kube-api-burst=1")
-		p := patient{pod: parse(manifest, "cp-1")}
+		p := faultyPod{pod: parse(manifest, "cp-1")}
 		p.component = "kube-controller-manager"
 		if r := p.repair(of(condition.ClientThrottled)); (r.Action != nil) != lowered || lowered && apply(t, r, manifest) != healthy {
 			t.Errorf("--kube-api-qps=%s: got %+v", qps, r)
@@ -213,13 +213,13 @@ func TestEtcdKeepsWhatARenamedFlagDid(t *testing.T) {
 			etcd("feature-gates=InitialCorruptCheck=true,CompactHashCheck=true", "peer-skip-client-san-verification"),
 		},
 	} {
-		p := patient{pod: parse(tc.manifest, "cp-1")}
+		p := faultyPod{pod: parse(tc.manifest, "cp-1")}
 		p.component, p.name = "etcd", "etcd"
 		if got := apply(t, p.repair(marked(condition.UnknownFlag, tc.rejected)), tc.manifest); got != tc.want {
 			t.Errorf("got\n%s\nwant\n%s", got, tc.want)
 		}
 	}
-	stale := patient{pod: pod{component: "etcd", name: "etcd"}}.repair(marked(condition.UnknownFlag, "experimental-initial-corrupt-check"))
+	stale := faultyPod{pod: pod{component: "etcd", name: "etcd"}}.repair(marked(condition.UnknownFlag, "experimental-initial-corrupt-check"))
 	if stale.Action != nil || !strings.Contains(stale.Title, "InitialCorruptCheck") {
 		t.Errorf("without the flag's value: got %+v", stale)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/putback"
@@ -43,21 +44,21 @@ func Replace(x filecopy.Change) checks.Remedy {
 		file.Kind, file.Name = edit.Service, strings.TrimSuffix(x.Unit, ".service")
 	}
 	switch x.Good.Source {
-	case filecopy.Record:
+	case baseline.Record:
 		revert.Source, replacement.IsRemote = sibling.LastHealthy, true
 		r.Title = fmt.Sprintf("restore %s as it was in the last healthy run", x.Path)
-	case filecopy.Replica:
+	case baseline.Replica:
 		revert.Source, replacement.IsRemote = checks.List(x.Good.Nodes, 3), true
 		r.Title = fmt.Sprintf("copy %s from %s", x.Path, x.Good.Nodes[0])
-	case filecopy.Backup:
+	case baseline.Backup:
 		revert.Source, replacement.Backup = "the backup "+x.Good.Description, x.Good.Description
 		r.Title = fmt.Sprintf("restore %s from the backup %s", x.Path, x.Good.Description)
-	case filecopy.Correction:
+	case baseline.Correction:
 		revert.Source = "the file itself, with its syntax corrected"
 		r.Title = x.Good.Description + " of " + x.Path
 	}
 	switch {
-	case x.Good.Source == filecopy.Correction:
+	case x.Good.Source == baseline.Correction:
 	case x.IsLost():
 		r.Cost.GivesUp = putback.UnknownChanges
 	default:
@@ -67,7 +68,7 @@ func Replace(x filecopy.Change) checks.Remedy {
 	switch {
 	case x.Missing && x.Type == host.ManifestFile: // a restore by hand begins by moving these away
 		r.Unless = "a restore or other maintenance is under way"
-	case x.Good.Source == filecopy.Correction && (x.Type == host.KubeletFile || x.Type == host.ComponentFile):
+	case x.Good.Source == baseline.Correction && (x.Type == host.KubeletFile || x.Type == host.ComponentFile):
 		r.If = "the diff shows the indentation that you meant"
 	case !x.IsFaulty():
 		r.Unless = "the file was changed on purpose"
@@ -84,7 +85,7 @@ const NotDrained = "a pod on that node has emptyDir data or no controller (save 
 // rewriteByHand returns the remedy for a file whose lost content has no current copy.
 func rewriteByHand(x filecopy.Change) checks.Remedy {
 	earlier := "healthy/files/" + x.Good.Digest + " in ktriage's state directory"
-	if x.Good.Source == filecopy.Backup {
+	if x.Good.Source == baseline.Backup {
 		earlier = x.Good.Description
 	}
 	return checks.Remedy{

@@ -13,7 +13,7 @@ import (
 )
 
 // doubleRate doubles the controller manager's client rate limit. The scheduler ignores these flags if it has --config.
-func (p patient) doubleRate() checks.Remedy {
+func (p faultyPod) doubleRate() checks.Remedy {
 	const defaultBurst = "30"
 	qps, qpsErr := strconv.Atoi(cmp.Or(p.flags["kube-api-qps"], fmt.Sprint(defaultQPS[p.component])))
 	burst, burstErr := strconv.Atoi(cmp.Or(p.flags["kube-api-burst"], defaultBurst))
@@ -31,7 +31,7 @@ func (p patient) doubleRate() checks.Remedy {
 var defaultInflightLimits = map[string]int{"max-requests-inflight": 400, "max-mutating-requests-inflight": 200}
 
 // defaultInflight removes those of the named limits on requests in flight that are below their default.
-func (p patient) defaultInflight(names []string) checks.Remedy {
+func (p faultyPod) defaultInflight(names []string) checks.Remedy {
 	var lowered []string
 	var changes []edit.Change
 	for _, name := range names {
@@ -49,7 +49,7 @@ func (p patient) defaultInflight(names []string) checks.Remedy {
 }
 
 // trustClusterCA names the kubeconfig with which a component verifies the API server.
-func (p patient) trustClusterCA() checks.Remedy {
+func (p faultyPod) trustClusterCA() checks.Remedy {
 	file := p.flags["kubeconfig"]
 	if !plain(file) || !path.IsAbs(file) || p.flags["config"] != "" { // a configuration file overrides the flag
 		return checks.Remedy{}

@@ -28,7 +28,7 @@ func TestRepairsOfRequests(t *testing.T) {
 		{kcm, "--kubeconfig=/etc/kcm.conf", untrusted, "/etc/kcm.conf with the cluster's current CA, and restart " + kcm},
 		{"kube-scheduler", "--kubeconfig=/etc/s.conf --config=/etc/s.yaml", untrusted, ""},
 	} {
-		r := patient{pod: pod{component: tt.component, name: tt.component, flags: cmdline.Values(strings.Fields(tt.flags))}}.repair(tt.finding)
+		r := faultyPod{pod: pod{component: tt.component, name: tt.component, flags: cmdline.Values(strings.Fields(tt.flags))}}.repair(tt.finding)
 		got := r.Title
 		if r.Action != nil {
 			got = strings.Join(r.Action.Args(), " ")

@@ -33,10 +33,10 @@ func restoringInService(x sibling.Change) string {
 	if len(x.List.Edits) > 0 {
 		return restoringEntries(x)
 	}
-	if x.Others == "" {
+	if x.Good == "" {
 		return fmt.Sprintf("remove %s from %s", x.Name, file)
 	}
-	return fmt.Sprintf("set %s to %s in %s, %s", x.Name, x.Others, file, asIn(x))
+	return fmt.Sprintf("set %s to %s in %s, %s", x.Name, x.Good, file, asIn(x))
 }
 
 var (
@@ -47,7 +47,7 @@ var (
 )
 
 func serviceChange(x sibling.Change) (c edit.Change, ok bool) {
-	c = edit.Change{Name: x.Name, Value: x.Others}
+	c = edit.Change{Name: x.Name, Value: x.Good}
 	switch isRuntime := x.Program == condition.Runtime; {
 	case x.Aspect == sibling.RuntimeConfig && isRuntime:
 		c.Op = edit.SetRuntimeKey
@@ -55,11 +55,11 @@ func serviceChange(x sibling.Change) (c edit.Change, ok bool) {
 	case x.Aspect == sibling.NetworkConfig && isRuntime:
 		c.Op = edit.SetNetworkKey
 		return c, true
-	case x.Aspect == sibling.Flags && !isRuntime && x.Others == "":
+	case x.Aspect == sibling.Flags && !isRuntime && x.Good == "":
 		c = removeFlag(strings.TrimPrefix(x.Name, "--"))
 	case x.Aspect == sibling.Flags && !isRuntime:
-		c = setFlag(strings.TrimPrefix(x.Name, "--"), x.Others)
-	case x.Aspect != sibling.UnitSettings, proxyAddress().MatchString(x.Name) && x.Others != "":
+		c = setFlag(strings.TrimPrefix(x.Name, "--"), x.Good)
+	case x.Aspect != sibling.UnitSettings, proxyAddress().MatchString(x.Name) && x.Good != "":
 		return c, false
 	case variableName().MatchString(x.Name):
 		c.Op = edit.SetVariable
@@ -75,6 +75,6 @@ func replacesNetworkPlugins(changes []sibling.Change) bool {
 	network := slices.DeleteFunc(slices.Clone(changes), func(x sibling.Change) bool { return x.Aspect != sibling.NetworkConfig })
 	return slices.ContainsFunc(network, func(x sibling.Change) bool {
 		isType := x.Name == "type" || strings.HasSuffix(x.Name, ".type")
-		return isType && (len(network) > 1 || x.Value == "" || x.Others == "")
+		return isType && (len(network) > 1 || x.Value == "" || x.Good == "")
 	})
 }

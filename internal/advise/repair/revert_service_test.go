@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
@@ -15,7 +16,7 @@ import (
 func TestServiceEdit(t *testing.T) {
 	change := func(unit string, aspect sibling.Aspect, name, value, good string) []sibling.Change {
 		program := map[string]condition.Program{"kubelet": condition.Kubelet, "containerd": condition.Runtime, "etcd": condition.Etcd}[unit]
-		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Others: good, File: "/a", Source: sibling.UnitDefault, Siblings: []string{sibling.UnitFile}}
+		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Good: good, File: "/a", Source: baseline.UnitDefault, GoodFrom: []string{sibling.UnitFile}}
 		return []sibling.Change{{Difference: d, Program: program, Unit: unit + ".service", Nodes: []string{"cp-1"}}}
 	}
 	typo := change("containerd", sibling.NetworkConfig, "plugins[0].type", "ptpp", "ptp")
@@ -38,7 +39,7 @@ func TestServiceEdit(t *testing.T) {
 		"a field of the kubelet's file": {change("kubelet", sibling.KubeletConfig, "maxPods", "3", ""), ""},
 	} {
 		got := ""
-		r := undoTogether(c.changes[0], c.changes, patient{}.undoOne)
+		r := undoTogether(c.changes[0], c.changes, faultyPod{}.undoOne)
 		if f, ok := r.Action.(*edit.File); ok && f.Kind == edit.Service {
 			got = strings.TrimSpace(fmt.Sprintln(f.Name, f.Changes))
 		}
@@ -50,14 +51,14 @@ func TestServiceEdit(t *testing.T) {
 
 func TestAnOverwrittenRuntimeConfigurationGetsItsLostSettingsBack(t *testing.T) {
 	change := func(name, value, good string) sibling.Change {
-		d := sibling.Difference{Aspect: sibling.RuntimeConfig, Name: name, Value: value, Others: good, File: "/a", Source: sibling.Replica, Siblings: []string{"cp-2"}}
+		d := sibling.Difference{Aspect: sibling.RuntimeConfig, Name: name, Value: value, Good: good, File: "/a", Source: baseline.Replica, GoodFrom: []string{"cp-2"}}
 		return sibling.Change{Difference: d, Program: condition.Runtime, Unit: "containerd.service", Nodes: []string{"cp-1"}}
 	}
 	all := []sibling.Change{change("x.wrong", "1", "2"), change("x.own", "1", ""), change("x.a", "", "1"), change("x.b", "", "1"), change("x.c", "", "1"),
 		change("x.snapshotter", "", "overlayfs")}
 	for count, want := range map[int]string{4: "x.wrong", 5: "x.wrong x.a x.b x.c", 6: "x.wrong x.a x.b x.c"} {
 		var names []string
-		for _, c := range undoTogether(all[0], all[:count], patient{}.undoOne).Action.(*edit.File).Changes {
+		for _, c := range undoTogether(all[0], all[:count], faultyPod{}.undoOne).Action.(*edit.File).Changes {
 			names = append(names, c.Name)
 		}
 		if got := strings.Join(names, " "); got != want {
@@ -74,7 +75,7 @@ func TestAnOverwrittenRuntimeConfigurationGetsItsLostSettingsBack(t *testing.T) 
 		for i := range changes {
 			alter(&changes[i])
 		}
-		if got := undoTogether(changes[0], changes, patient{}.undoOne).Action.(*edit.File).Changes; len(got) != 1 {
+		if got := undoTogether(changes[0], changes, faultyPod{}.undoOne).Action.(*edit.File).Changes; len(got) != 1 {
 			t.Errorf("%s: got %v, want only the blamed setting", name, got)
 		}
 	}

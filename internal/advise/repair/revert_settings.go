@@ -21,12 +21,12 @@ import (
 
 // isExact reports whether the good value of a change can be written to its file as it is.
 func isExact(x sibling.Change) bool {
-	isStandIn := x.Theirs || x.Others == sibling.IsSet || record.IsRedacted(x.Name+" "+x.Others) || record.IsDigest(x.Others)
-	return !isStandIn && command.Printable(x.Name+x.Others) && !strings.Contains(x.Name+x.Others, "…")
+	isStandIn := x.Theirs || x.Good == sibling.IsSet || record.IsRedacted(x.Name+" "+x.Good) || record.IsDigest(x.Good)
+	return !isStandIn && command.Printable(x.Name+x.Good) && !strings.Contains(x.Name+x.Good, "…")
 }
 
 // podChanges restores a setting of a static pod other than a flag.
-func (p patient) podChanges(x sibling.Change) []edit.Change {
+func (p faultyPod) podChanges(x sibling.Change) []edit.Change {
 	switch x.Aspect {
 	case sibling.Container:
 		return containerChanges(x)
@@ -43,38 +43,38 @@ func (p patient) podChanges(x sibling.Change) []edit.Change {
 func containerChanges(x sibling.Change) []edit.Change {
 	if x.Name == record.Image {
 		// Another minor version may have migrated the data, and a tag such as latest may be any.
-		if present := kube.ImageMinor(x.Value); !plain(x.Others) || present == 0 || present != kube.ImageMinor(x.Others) {
+		if present := kube.ImageMinor(x.Value); !plain(x.Good) || present == 0 || present != kube.ImageMinor(x.Good) {
 			return nil
 		}
-		return []edit.Change{{Op: edit.SetImage, Name: x.Others}}
+		return []edit.Change{{Op: edit.SetImage, Name: x.Good}}
 	}
 	resource := strings.ToLower(strings.TrimSuffix(x.Name, " limit"))
-	if x.Others == "" {
+	if x.Good == "" {
 		return []edit.Change{{Op: edit.RemoveLimit, Name: resource}}
 	}
-	return []edit.Change{{Op: edit.SetLimit, Name: resource, Value: x.Others}}
+	return []edit.Change{{Op: edit.SetLimit, Name: resource, Value: x.Good}}
 }
 
-func (p patient) mountChanges(x sibling.Change) []edit.Change {
+func (p faultyPod) mountChanges(x sibling.Change) []edit.Change {
 	dir := x.Name[max(0, strings.Index(x.Name, "/")):]
 	isRead, isWritten := p.usesMount(dir)
 	switch {
 	case !path.IsAbs(dir) || isWritten:
 		return nil
-	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Others) && !p.healthy: // a working pod has loaded the present files
-		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Others}}
+	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Good) && !p.healthy: // a working pod has loaded the present files
+		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Good}}
 	case x.Aspect == sibling.HostPaths:
 		return nil
-	case x.Others == "" && x.ChangedTogether: // otherwise, an older configuration file may name a socket in it
+	case x.Good == "" && x.ChangedTogether: // otherwise, an older configuration file may name a socket in it
 		return []edit.Change{{Op: edit.Unmount, Name: dir}}
-	case x.Others != "" && isRead && strings.HasPrefix(dir, "/etc/"): // such a directory has the same path on the node
+	case x.Good != "" && isRead && strings.HasPrefix(dir, "/etc/"): // such a directory has the same path on the node
 		return []edit.Change{{Op: edit.Mount, Name: dir}}
 	}
 	return nil
 }
 
 // usesMount reports whether a flag names an input file in a directory, and whether one names something that the program writes.
-func (p patient) usesMount(dir string) (isRead, isWritten bool) {
+func (p faultyPod) usesMount(dir string) (isRead, isWritten bool) {
 	for name, value := range p.flags {
 		if kube.IsMounted([]string{dir}, value) {
 			isInput := host.IsInputFile(name, value)
@@ -88,9 +88,9 @@ func (p patient) usesMount(dir string) (isRead, isWritten bool) {
 // probeChanges reads the good value as HOST:PORT/PATH. It restores only an HTTP probe that still is one.
 func probeChanges(x sibling.Change) []edit.Change {
 	probe := edit.OwnContainer + x.Name
-	address, route, _ := strings.Cut(x.Others, "/")
+	address, route, _ := strings.Cut(x.Good, "/")
 	colon := strings.LastIndexByte(address, ':')
-	if x.Value == "" || colon < 0 || strings.Contains(x.Value+x.Others, " ") { // a space precedes the mention of headers
+	if x.Value == "" || colon < 0 || strings.Contains(x.Value+x.Good, " ") { // a space precedes the mention of headers
 		return nil
 	}
 	hostChange := edit.Change{Op: edit.Restore, Name: probe + ".httpGet.host", Value: strconv.Quote(address[:colon])}
@@ -105,7 +105,7 @@ func probeChanges(x sibling.Change) []edit.Change {
 }
 
 func podFieldChanges(x sibling.Change) []edit.Change {
-	if variable, found := strings.CutPrefix(x.Name, "env."); found && x.Others == "" && plain(variable) && !strings.HasPrefix(variable, "ETCD_") {
+	if variable, found := strings.CutPrefix(x.Name, "env."); found && x.Good == "" && plain(variable) && !strings.HasPrefix(variable, "ETCD_") {
 		return []edit.Change{{Op: edit.Unset, Name: fmt.Sprintf("%senv[name=%s]", edit.OwnContainer, variable)}}
 	}
 	at, value, ok := fieldOf(x, "spec.nodeSelector", "resources.requests")
@@ -114,7 +114,7 @@ func podFieldChanges(x sibling.Change) []edit.Change {
 	}
 	switch probe, rest, _ := strings.Cut(at, "."); {
 	case !slices.Contains(host.ProbeFields, probe):
-	case x.Value == "" || (rest == "scheme" && x.Others == ""): // the probe may be gone, or be of another kind
+	case x.Value == "" || (rest == "scheme" && x.Good == ""): // the probe may be gone, or be of another kind
 		return nil
 	case rest == "scheme":
 		at = probe + ".httpGet.scheme"
@@ -122,7 +122,7 @@ func podFieldChanges(x sibling.Change) []edit.Change {
 	if !strings.HasPrefix(at, "spec.") {
 		at = edit.OwnContainer + at
 	}
-	if x.Others == "" {
+	if x.Good == "" {
 		return []edit.Change{{Op: edit.Unset, Name: at}}
 	}
 	return []edit.Change{{Op: edit.Restore, Name: at, Value: value}}
@@ -141,9 +141,9 @@ func kubeletChanges(x sibling.Change) []edit.Change {
 	switch at, value, ok := fieldOf(x, kubeletMaps...); {
 	case !ok:
 		return nil
-	case x.Others != "" && slices.Contains(numericStrings, at):
-		return []edit.Change{{Op: edit.Set, Name: at, Value: strconv.Quote(x.Others)}}
-	case x.Others != "":
+	case x.Good != "" && slices.Contains(numericStrings, at):
+		return []edit.Change{{Op: edit.Set, Name: at, Value: strconv.Quote(x.Good)}}
+	case x.Good != "":
 		return []edit.Change{{Op: edit.Set, Name: at, Value: value}}
 	case strings.HasPrefix(at, "evictionHard["): // which must not be left empty
 		return []edit.Change{{Op: edit.Unset, Name: at}}
@@ -159,23 +159,23 @@ func fieldOf(x sibling.Change, stringMaps ...string) (at, value string, ok bool)
 	}
 	for _, name := range stringMaps {
 		if key, found := strings.CutPrefix(x.Name, name+"."); found {
-			return name + "[" + key + "]", strconv.Quote(x.Others), true
+			return name + "[" + key + "]", strconv.Quote(x.Good), true
 		}
 	}
-	list, isList := strings.CutPrefix(x.Others, "[")
+	list, isList := strings.CutPrefix(x.Good, "[")
 	items := strings.Fields(strings.TrimSuffix(list, "]"))
 	if isList {
 		return x.Name, "[" + strings.Join(items, ", ") + "]", plain(items...)
 	}
-	return x.Name, x.Others, x.Others == "" || plain(x.Others)
+	return x.Name, x.Good, x.Good == "" || plain(x.Good)
 }
 
 // kubeconfigEdit restores the server of a component's kubeconfig.
 func kubeconfigEdit(x sibling.Change) *edit.File {
 	dir, file := path.Split(x.File)
 	name, isKubeconfig := strings.CutSuffix(file, ".conf")
-	if _, _, err := net.SplitHostPort(x.Others); dir != etc || !isKubeconfig || !x.IsServer() || !plain(name, x.Others) || err != nil {
+	if _, _, err := net.SplitHostPort(x.Good); dir != etc || !isKubeconfig || !x.IsServer() || !plain(name, x.Good) || err != nil {
 		return nil
 	}
-	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Others}}}
+	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Good}}}
 }

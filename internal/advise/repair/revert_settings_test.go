@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/model/sibling"
@@ -19,8 +20,8 @@ func flagsOf(file *edit.File) string {
 
 func recordedChange(program condition.Program, aspect sibling.Aspect, name, value, good string) sibling.Change {
 	return sibling.Change{Program: program, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
-		Aspect: aspect, Name: name, Value: value, Others: good, File: "/file",
-		Source: sibling.Record, Siblings: []string{sibling.LastHealthy}, ChangedTogether: true, Healthy: time.Unix(1, 0), Changed: time.Unix(600, 0),
+		Aspect: aspect, Name: name, Value: value, Good: good, File: "/file",
+		Source: baseline.Record, GoodFrom: []string{sibling.LastHealthy}, ChangedTogether: true, Healthy: time.Unix(1, 0), Changed: time.Unix(600, 0),
 	}}
 }
 
@@ -84,7 +85,7 @@ func TestARevertRestoresTheManifest(t *testing.T) {
 			"  volumes:\n", "  volumes:\n  - hostPath:\n      path: /etc/audit\n    name: audit\n",
 		}, []sibling.Change{policy}},
 	} {
-		p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", flags: map[string]string{"client-ca-file": "/etc/kubernetes/pki/ca.crt"}}}
+		p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", flags: map[string]string{"client-ca-file": "/etc/kubernetes/pki/ca.crt"}}}
 		r := undoTogether(tt.changes[0], tt.changes, p.undoOne)
 		if !hasEdit(r) {
 			t.Errorf("%s: got no edit: %s", tt.name, r.Title)
@@ -105,7 +106,7 @@ func TestARevertRestoresTheKubeletsConfiguration(t *testing.T) {
 		{strings.Replace(good, "96", "69", 1), "clusterDNS", "[10.69.0.10]", "[10.96.0.10]"},
 		{good + "resolvConf: /missing\n", "resolvConf", "/missing", ""},
 	} {
-		r := patient{}.undoOne(recordedChange(condition.Kubelet, sibling.KubeletConfig, tt.name, tt.value, tt.old))
+		r := faultyPod{}.undoOne(recordedChange(condition.Kubelet, sibling.KubeletConfig, tt.name, tt.value, tt.old))
 		if !hasEdit(r) {
 			t.Errorf("%s: got no edit: %s", tt.name, r.Title)
 			continue
@@ -141,7 +142,7 @@ func TestWhatARevertLeavesAlone(t *testing.T) {
 		{condition.Etcd, sibling.Flags, "--data-dir", "/restored", "/var/lib/etcd", true, ""},
 		{condition.Etcd, sibling.HostPaths, "the hostPath of /var/lib/etcd", "/restored", "/var/lib/etcd", true, ""},
 	} {
-		p := patient{pod: pod{component: string(tt.program), name: string(tt.program), healthy: !tt.down}}
+		p := faultyPod{pod: pod{component: string(tt.program), name: string(tt.program), healthy: !tt.down}}
 		r := p.undoOne(recordedChange(tt.program, tt.aspect, tt.name, tt.value, tt.good))
 		if hasEdit(r) || !strings.Contains(r.Title, tt.refusal) || edit.RevertOf(r.Action).IsUnsafe() != (tt.refusal != "") {
 			t.Errorf("%s: got the edit %v and the title %q, want the refusal %q", tt.name, r.Action, r.Title, tt.refusal)
@@ -159,7 +160,7 @@ func TestWhatIsRevertedWhileTheAPIServerIsDown(t *testing.T) {
 		of(sibling.Flags, "--encryption-provider-config", "/enc.yaml", ""),
 		of(sibling.MountPaths, "/run/kms", "mounted", ""),
 	}
-	r := undoTogether(changes[0], changes, patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}.undoOne)
+	r := undoTogether(changes[0], changes, faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}.undoOne)
 	if want := "--remove-flag oidc-issuer-url"; !hasEdit(r) || flagsOf(r.Action.(*edit.File)) != want {
 		t.Errorf("got %+v, want only %s", r, want)
 	}
@@ -169,7 +170,7 @@ func TestTheServerOfAKubeconfigIsReverted(t *testing.T) {
 	x := recordedChange(condition.Scheduler, sibling.Files, "the server of --kubeconfig", "10.0.0.9:6443", "10.0.0.1:6443")
 	x.File = "/etc/kubernetes/scheduler.conf"
 	const want = "fix kubeconfig scheduler --set-server https://10.0.0.1:6443"
-	if r := (patient{}).undoOne(x); !hasEdit(r) || strings.Join(r.Action.Args(), " ") != want {
+	if r := (faultyPod{}).undoOne(x); !hasEdit(r) || strings.Join(r.Action.Args(), " ") != want {
 		t.Errorf("got %+v, want %s", r, want)
 	}
 }
@@ -179,7 +180,7 @@ func TestAProtectionEndsOnlyIfItIsBlamed(t *testing.T) {
 		recordedChange(condition.APIServer, sibling.Flags, "--request-timeout", "1ms", ""),
 		recordedChange(condition.APIServer, sibling.Flags, "--audit-policy-file", "/etc/audit/policy.yaml", ""),
 	}
-	p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
+	p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
 	for i, wantLost := range []string{"", "audit logging"} {
 		r := undoTogether(changes[i], changes, p.undoOne)
 		if got := r.Action.(*edit.File).Changes; len(got) != 1 || r.Cost.GivesUp != wantLost {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -22,7 +23,7 @@ func needsItsPlugins(a, b sibling.Change) bool {
 // wouldOverlap reports whether the undo of x alone would leave an admission plugin both enabled and disabled.
 func wouldOverlap(x, y sibling.Change) bool {
 	areLists := strings.HasSuffix(x.Name, "able-admission-plugins") && strings.HasSuffix(y.Name, "able-admission-plugins")
-	return areLists && slices.ContainsFunc(strings.Split(restored(x).Others, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
+	return areLists && slices.ContainsFunc(strings.Split(restored(x).Good, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
 }
 
 // mayShareEdit reports whether y is another setting that the edit which made x may have changed.
@@ -47,14 +48,14 @@ func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
 // stays when an extreme --leader-elect-retry-period is removed.
 func neededInGroup(x sibling.Change, inFile []sibling.Change) (names []string) {
 	group := setup.GroupOf(x.Name)
-	values := x.Beside.With(x.Name, restored(x).Others)
+	values := x.Beside.With(x.Name, restored(x).Good)
 	var optional []setup.Change
 	for _, y := range inFile {
 		switch {
 		case !group.Has(y.Name):
 		case group.IsTuning && !setup.IsRoutine(y.Program, y.Forward()):
 			names = append(names, y.Name)
-			values = values.With(y.Name, y.Others)
+			values = values.With(y.Name, y.Good)
 		default:
 			optional = append(optional, restored(y).Back())
 			values = values.With(y.Name, y.Value)
@@ -73,14 +74,14 @@ func isSameMistake(x, y sibling.Change) bool {
 		return false
 	}
 	isBroken := y.Broken != "" || (y.Needed && y.Edit == setup.Removed)
-	isOneOverride := x.Source == sibling.UnitDefault && y.Source == sibling.UnitDefault // a drop-in is written as a whole
+	isOneOverride := x.Source == baseline.UnitDefault && y.Source == baseline.UnitDefault // a drop-in is written as a whole
 	hasSameAddress := slices.ContainsFunc(newAddresses(x), func(ip string) bool { return slices.Contains(newAddresses(y), ip) })
 	return isBroken || isOneOverride || hasSameAddress
 }
 
 // isLost reports whether the container runtime's configuration lacks a setting that it had, or that the other nodes have.
 func isLost(x sibling.Change) bool {
-	return x.Aspect == sibling.RuntimeConfig && (x.Source == sibling.Replica || x.ChangedTogether) && x.Value == ""
+	return x.Aspect == sibling.RuntimeConfig && (x.Source == baseline.Replica || x.ChangedTogether) && x.Value == ""
 }
 
 // fewestLost is how many lost settings show that a file was overwritten, as by a package upgrade (heuristic).
@@ -107,12 +108,12 @@ func isOverwritten(inFile []sibling.Change) bool {
 
 // newAddresses returns the addresses that have replaced others in a setting. One replacement usually covers a whole file.
 func newAddresses(x sibling.Change) []string {
-	if x.Others == "" {
+	if x.Good == "" {
 		return nil
 	}
 	return slices.DeleteFunc(ipAddress().FindAllString(x.Value, -1), func(ip string) bool {
 		isOfNoNode := ip == "0.0.0.0" || strings.HasPrefix(ip, "127.") || strings.Contains(x.Value, ip+"/")
-		return isOfNoNode || setup.HasWord(x.Others, ip)
+		return isOfNoNode || setup.HasWord(x.Good, ip)
 	})
 }
 
@@ -156,7 +157,7 @@ func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.C
 	isRevert := func(r checks.Remedy) bool { return hasEdit(r) && edit.RevertOf(r.Action) != nil }
 	canJoin := func(y sibling.Change) bool {
 		// A mount may hold a KMS socket or new keys, which no flag names.
-		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Others == "")
+		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Good == "")
 		// A guard that refuses the further setting would refuse the whole repair. A flag that repeats the default can still
 		// hide another value in the configuration file, so the values are not compared.
 		mayBeRefused := setup.RowOf(y.Program, y.Back()).Hazard.Guard == setup.Drained

@@ -37,7 +37,7 @@ func TestAGroupGoesBackOnlyAsFarAsItMust(t *testing.T) {
 			name, value, _ := strings.Cut(flag, "=")
 			changes = append(changes, recordedChange(tt.program, sibling.Flags, "--"+name, value, ""))
 		}
-		r := undoTogether(changes[0], changes, patient{pod: pod{component: string(tt.program), name: string(tt.program)}}.undoOne)
+		r := undoTogether(changes[0], changes, faultyPod{pod: pod{component: string(tt.program), name: string(tt.program)}}.undoOne)
 		if !hasEdit(r) {
 			t.Errorf("%s: got no command: %s", tt.name, r.Title)
 		} else if got := strings.ReplaceAll(flagsOf(r.Action.(*edit.File)), "--remove-flag ", ""); got != tt.want {
@@ -47,7 +47,7 @@ func TestAGroupGoesBackOnlyAsFarAsItMust(t *testing.T) {
 }
 
 func TestAListKeepsItsOtherEntries(t *testing.T) {
-	p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
+	p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
 	x := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,AlwaysPullImages,Initializers", "NodeRestriction")
 	x.File = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
@@ -67,7 +67,7 @@ func TestAListKeepsItsOtherEntries(t *testing.T) {
 }
 
 func TestTheReplicasValueKeepsAWorkingEntry(t *testing.T) {
-	p := patient{
+	p := faultyPod{
 		pod:      pod{component: "kube-scheduler", name: "kube-scheduler", flags: map[string]string{"feature-gates": "First=true,Second=true,Broken=ture"}},
 		replicas: []pod{{node: "cp-2", flags: map[string]string{"feature-gates": "First=true"}}},
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	record "github.com/ktriage/ktriage/internal/model/healthy"
@@ -38,12 +39,12 @@ func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Rem
 }
 
 // withUndone returns the pod with the flags that it has after some changes are taken back.
-func (p patient) withUndone(changes []sibling.Change) patient {
+func (p faultyPod) withUndone(changes []sibling.Change) faultyPod {
 	p.flags = maps.Clone(p.flags)
 	for _, x := range changes {
 		x = restored(x)
 		if name := strings.TrimPrefix(x.Name, "--"); x.Aspect == sibling.Flags && p.flags != nil {
-			if p.flags[name] = x.Others; x.Others == "" {
+			if p.flags[name] = x.Good; x.Good == "" {
 				delete(p.flags, name)
 			}
 		}
@@ -51,8 +52,8 @@ func (p patient) withUndone(changes []sibling.Change) patient {
 	return p
 }
 
-// undoOne takes back one setting. The patient is zero if the program is not a static pod.
-func (p patient) undoOne(x sibling.Change) checks.Remedy {
+// undoOne takes back one setting. The pod is zero if the program is not a static pod.
+func (p faultyPod) undoOne(x sibling.Change) checks.Remedy {
 	x = restored(x)
 	r := p.undo(x)
 	hazard := setup.HazardOf(x.Program, x.Back())
@@ -80,7 +81,7 @@ func (p patient) undoOne(x sibling.Change) checks.Remedy {
 
 // lossOf names the protection or the upgrade that the undo of a change gives up, or returns "".
 func lossOf(x sibling.Change) string {
-	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Others) {
+	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Good) {
 		return "the upgrade to " + shown(x)
 	}
 	onlyCorrects := len(x.List.Edits) > 0 && !slices.ContainsFunc(x.List.Edits, func(e setup.EntryEdit) bool { return e.To == "" })
@@ -101,14 +102,14 @@ var copiedIntoPods = []string{"clusterDNS", "clusterDomain", "resolvConf"}
 // asIn names the source of a good value.
 func asIn(x sibling.Change) string {
 	switch {
-	case x.Siblings[0] == sibling.Kubeadm:
+	case x.GoodFrom[0] == sibling.Kubeadm:
 		return "as kubeadm does"
-	case x.Siblings[0] == sibling.Upstream:
+	case x.GoodFrom[0] == sibling.Upstream:
 		return "which is the default"
-	case x.Siblings[0] == sibling.LastHealthy, x.Source == sibling.Backup, x.Source == sibling.UnitDefault, x.Source == sibling.NodeSetup:
-		return "as in " + x.Siblings[0]
+	case x.GoodFrom[0] == sibling.LastHealthy, x.Source == baseline.Backup, x.Source == baseline.UnitDefault, x.Source == baseline.NodeSetup:
+		return "as in " + x.GoodFrom[0]
 	}
-	return "as on " + x.Siblings[0]
+	return "as on " + x.GoodFrom[0]
 }
 
 // restoring names a change and the source of its good value.
@@ -118,44 +119,44 @@ func restoring(x sibling.Change) string {
 	switch {
 	case len(x.List.Edits)+len(x.List.Undecided) > 0:
 		return restoringEntries(x)
-	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.Repair != "":
+	case x.Aspect == sibling.UnitSettings && x.Good == "" && entry.Repair != "":
 		return entry.Repair + " " + x.Name
-	case x.Aspect == sibling.UnitSettings && x.Others == "" && entry.IsLimit:
+	case x.Aspect == sibling.UnitSettings && x.Good == "" && entry.IsLimit:
 		return "raise " + x.Name
-	case x.Aspect == sibling.UnitSettings && x.Others == "": // without it, the program may run as root or unconfined
+	case x.Aspect == sibling.UnitSettings && x.Good == "": // without it, the program may run as root or unconfined
 		return fmt.Sprintf("correct or relax %s in the systemd unit", x.Name)
-	case x.Siblings[0] == sibling.Upstream && !entry.Refers:
+	case x.GoodFrom[0] == sibling.Upstream && !entry.Refers:
 		return "correct " + x.Name
-	case x.Siblings[0] == sibling.Upstream && x.Others == "":
+	case x.GoodFrom[0] == sibling.Upstream && x.Good == "":
 		return fmt.Sprintf("correct %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, shown(x))
-	case x.Siblings[0] == sibling.Upstream:
-		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, x.Others, shown(x))
-	case x.Siblings[0] == sibling.UnitFile:
+	case x.GoodFrom[0] == sibling.Upstream:
+		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, x.Good, shown(x))
+	case x.GoodFrom[0] == sibling.UnitFile:
 		return "correct or remove " + x.Name
 	case x.Name == record.Image && !x.Healthy.IsZero() && containerChanges(x) == nil:
 		return "correct the image if it is mistyped or missing; do not go back to an older minor version, which may not read the stored data"
-	case x.Others == "" && x.Aspect == sibling.MountPaths:
+	case x.Good == "" && x.Aspect == sibling.MountPaths:
 		return "remove the volumeMount of " + x.Name + ", but keep the files on the node"
-	case x.Others == "":
+	case x.Good == "":
 		return "remove " + x.Name
 	case x.Aspect == sibling.PodFields && host.Abridged(x.Name):
 		return fmt.Sprintf("restore %s %s, from a manifest or a backup that has it", x.Name, source)
 	case x.Theirs:
 		return fmt.Sprintf("set %s %s, but with this node's name and address", x.Name, source)
-	case x.Others == sibling.IsSet:
+	case x.Good == sibling.IsSet:
 		return fmt.Sprintf("set %s, %s", x.Name, source)
 	case x.Aspect == sibling.MountPaths:
 		return fmt.Sprintf("mount %s, %s", x.Name, source)
 	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("set the mount's hostPath to %s, %s", x.Others, source)
+		return fmt.Sprintf("set the mount's hostPath to %s, %s", x.Good, source)
 	case x.Aspect == sibling.Flags && repeated(x) && onlyGained(x):
 		return fmt.Sprintf("review the values that were added to %s; it still has every earlier value, so do not remove one that tokens or clients already use", x.Name)
 	case x.Aspect == sibling.Flags && repeated(x):
 		return fmt.Sprintf("add each value that %s has %s, as one flag per value, ahead of the present values; do not remove any value", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
 	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Others, source)
+		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Good, source)
 	}
-	return fmt.Sprintf("set %s to %s, %s", x.Name, x.Others, source)
+	return fmt.Sprintf("set %s to %s, %s", x.Name, x.Good, source)
 }
 
 // guards reports whether a component can start without a flag, and then be less secure or run on other data.
@@ -167,29 +168,29 @@ func guards(flag string) bool {
 // mayBeProgress reports whether only the last healthy run speaks for the old value of a weighty flag or of a kubelet setting. The
 // new one may be a migration or a hardening.
 func mayBeProgress(x sibling.Change) bool {
-	return len(x.Siblings) > 0 && (x.Siblings[0] == sibling.LastHealthy || x.Source == sibling.Backup) && x.Value != "" && x.Broken == "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
+	return len(x.GoodFrom) > 0 && (x.GoodFrom[0] == sibling.LastHealthy || x.Source == baseline.Backup) && x.Value != "" && x.Broken == "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
 }
 
 // repeated reports whether a flag has, or had, several occurrences, or needs them: tokens have been issued under both its values.
 func repeated(x sibling.Change) bool {
 	row, needed := setup.Lookup(x.Program, x.Name)
-	both := needed && row.To == setup.Nothing && x.Value != "" && x.Others != ""
-	return setup.Repeatable(x.Name) && (both || strings.Contains(x.Value+x.Others, ","))
+	both := needed && row.To == setup.Nothing && x.Value != "" && x.Good != ""
+	return setup.Repeatable(x.Name) && (both || strings.Contains(x.Value+x.Good, ","))
 }
 
 // lostIssuer reports whether the only earlier issuer of ServiceAccount tokens was replaced.
 func lostIssuer(x sibling.Change) bool {
-	return x.Name == "--service-account-issuer" && x.Value != "" && plain(x.Others) && !strings.Contains(x.Others, ",") && !onlyGained(x)
+	return x.Name == "--service-account-issuer" && x.Value != "" && plain(x.Good) && !strings.Contains(x.Good, ",") && !onlyGained(x)
 }
 
 // onlyGained reports whether a repeated flag still has each of its good values.
 func onlyGained(x sibling.Change) bool {
 	present := strings.Split(x.Value, ",")
-	return !slices.ContainsFunc(strings.Split(x.Others, ","), func(v string) bool { return !slices.Contains(present, v) })
+	return !slices.ContainsFunc(strings.Split(x.Good, ","), func(v string) bool { return !slices.Contains(present, v) })
 }
 
 // conflict returns the replacement by which the pod would not start with one more flag. Its By is empty if there is none.
-func (p patient) conflict(name string) setup.Replacement {
+func (p faultyPod) conflict(name string) setup.Replacement {
 	program := condition.Program(p.component)
 	for _, other := range p.flagNames() {
 		for _, pair := range [][2]string{{name, other}, {other, name}} {
@@ -212,7 +213,7 @@ const (
 )
 
 // undo returns the edit that restores a setting, a step by hand that says more than [byHand], or nothing.
-func (p patient) undo(x sibling.Change) (r checks.Remedy) {
+func (p faultyPod) undo(x sibling.Change) (r checks.Remedy) {
 	switch {
 	case x.Pending: // a rollback would restart the kubelet on the broken file
 	case len(x.List.Undecided) > 0:
@@ -244,7 +245,7 @@ func (p patient) undo(x sibling.Change) (r checks.Remedy) {
 	return r
 }
 
-func (p patient) undoFlag(x sibling.Change) (r checks.Remedy) {
+func (p faultyPod) undoFlag(x sibling.Change) (r checks.Remedy) {
 	name := strings.TrimPrefix(x.Name, "--")
 	row, _ := setup.Lookup(x.Program, name)
 	replacement := p.conflict(name)
@@ -257,13 +258,13 @@ func (p patient) undoFlag(x sibling.Change) (r checks.Remedy) {
 			r.Title = "go back to " + x.Name + " in place of the flag that replaced it, or correct that flag; the API server does not start with both"
 		}
 	case isExact(x) && lostIssuer(x):
-		r = p.edit(fmt.Sprintf("add %s=%s, %s, ahead of the present issuer; the API server then accepts ServiceAccount tokens from the earlier issuer and from the present one", x.Name, x.Others, asIn(x)),
-			edit.Change{Op: edit.PrependFlag, Name: name, Value: x.Others})
+		r = p.edit(fmt.Sprintf("add %s=%s, %s, ahead of the present issuer; the API server then accepts ServiceAccount tokens from the earlier issuer and from the present one", x.Name, x.Good, asIn(x)),
+			edit.Change{Op: edit.PrependFlag, Name: name, Value: x.Good})
 		r.Unless = "the earlier issuer was retired on purpose, as after a key leak"
 		r.Cost.GivesUp = "the present issuer in new tokens, which workload identity outside the cluster may need"
 	case !isExact(x), repeated(x):
-	case !row.IsClassified() && guards(name) && (x.Others == "" || strings.HasSuffix(name, "-dir")):
-	case x.Others == "":
+	case !row.IsClassified() && guards(name) && (x.Good == "" || strings.HasSuffix(name, "-dir")):
+	case x.Good == "":
 		r = p.edit(restoring(x), removeFlag(name))
 		if r.Unless = onPurpose; name == "emulated-version" {
 			r.Cost.GivesUp = "the option to roll back to the emulated version"
@@ -273,7 +274,7 @@ func (p patient) undoFlag(x sibling.Change) (r checks.Remedy) {
 		}
 	case stateful(name) && x.Edit == setup.Removed && !x.Needed && !x.ChangedTogether: // this instance may never have had it
 	default:
-		if r = p.edit(restoring(x), setFlag(name, x.Others)); x.Edit != setup.Removed || !x.Needed {
+		if r = p.edit(restoring(x), setFlag(name, x.Good)); x.Edit != setup.Removed || !x.Needed {
 			r.Unless = onPurpose
 		}
 	}
@@ -293,11 +294,11 @@ func onNode(x sibling.Change, file *edit.File) checks.Remedy {
 
 // revertOf describes a change for ktriage fix revert.
 func revertOf(x sibling.Change) *edit.Revert {
-	r := &edit.Revert{Source: checks.List(x.Siblings, 3), Found: []string{x.Name + "=" + x.Value}, KeepExplicit: x.File == ""}
+	r := &edit.Revert{Source: checks.List(x.GoodFrom, 3), Found: []string{x.Name + "=" + x.Value}, KeepExplicit: x.File == ""}
 	switch x.Source {
-	case sibling.Replica:
-		r.Replicas = x.Siblings
-	case sibling.UpstreamDefault:
+	case baseline.Replica:
+		r.Replicas = x.GoodFrom
+	case baseline.UpstreamDefault:
 		r.Source = "the program's defaults"
 	}
 	r.Modified = map[string]map[string]time.Time{}
@@ -308,9 +309,9 @@ func revertOf(x sibling.Change) *edit.Revert {
 }
 
 // weighDependents withholds an edit if data or credentials may have come to depend on the present value.
-func (p patient) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
+func (p faultyPod) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
 	d := setup.DependencyOf(x.Program, x.Back())
-	isShared := x.Others != "" && (x.Source == sibling.Replica || x.Source == sibling.KubeadmModel)
+	isShared := x.Good != "" && (x.Source == baseline.Replica || x.Source == baseline.Kubeadm)
 	switch {
 	case d.Dependents == "", x.Value == "", lostIssuer(x): // which keeps the present value
 		return r
@@ -331,7 +332,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	switch {
 	case len(x.List.Undecided) > 0:
 		r.Title = restoring(x)
-	case x.Edit != setup.Touched && x.Others == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
+	case x.Edit != setup.Touched && x.Good == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
 		r.Title = "correct " + x.Name
 	case x.Edit != setup.Touched:
 		r.Title = restoring(x)
@@ -341,7 +342,7 @@ func byHand(x sibling.Change) checks.Remedy {
 	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
 	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
 	switch {
-	case x.Aspect == sibling.MountPaths && x.Others == "":
+	case x.Aspect == sibling.MountPaths && x.Good == "":
 		r.Unless = "a configuration file names a file or a socket in that mount"
 	case x.Aspect == sibling.PodFields:
 		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Name == host.SidecarsField {

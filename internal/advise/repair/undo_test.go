@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -47,14 +48,14 @@ func TestUndo(t *testing.T) {
 	} {
 		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
 		x.Difference = sibling.Difference{
-			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Others: tt.good, Theirs: tt.good == "theirs",
-			Source: sibling.Replica, Siblings: []string{"cp-2"},
+			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Good: tt.good, Theirs: tt.good == "theirs",
+			Source: baseline.Replica, GoodFrom: []string{"cp-2"},
 		}
 		if tt.value == "" {
 			x.Edit = setup.Removed
 		}
 		_, x.Needed = setup.Serves(x.Program, tt.name)
-		p := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1", flags: map[string]string{tt.has: "/x"}}}
+		p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1", flags: map[string]string{tt.has: "/x"}}}
 		r := p.undoOne(x)
 		command := byHandOnly
 		if hasEdit(r) {
@@ -85,11 +86,11 @@ func TestARecordedValueIsNotRestoredIfItOpensTheClusterOrLeadsToOtherData(t *tes
 		{sibling.Flags, "--kubelet-client-key", "", "/pki/own.key", true},
 	} {
 		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: tt.value, Others: tt.old, Source: sibling.Record, Siblings: []string{sibling.LastHealthy}}
+		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: tt.value, Good: tt.old, Source: baseline.Record, GoodFrom: []string{sibling.LastHealthy}}
 		if tt.aspect == sibling.KubeletConfig {
 			x.Program = condition.Kubelet
 		}
-		r := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undo(x)
+		r := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undo(x)
 		if hasEdit(r) != tt.command || !tt.command && byHand(x).Unless == "" {
 			t.Errorf("%s: got %+v, want a command: %t, or else a caution", tt.name, r, tt.command)
 		}
@@ -98,7 +99,7 @@ func TestARecordedValueIsNotRestoredIfItOpensTheClusterOrLeadsToOtherData(t *tes
 
 func TestAnAddedMountIsNotADirectoryToRemove(t *testing.T) {
 	x := sibling.Change{Program: condition.APIServer, Edit: setup.Added}
-	x.Difference = sibling.Difference{Aspect: sibling.MountPaths, Name: "/run/kms", Value: "mounted", Siblings: []string{sibling.LastHealthy}}
+	x.Difference = sibling.Difference{Aspect: sibling.MountPaths, Name: "/run/kms", Value: "mounted", GoodFrom: []string{sibling.LastHealthy}}
 	if r := byHand(x); !strings.HasPrefix(r.Title, "remove the volumeMount of /run/kms") || r.Unless == "" {
 		t.Errorf("got %q, unless %q", r.Title, r.Unless)
 	}
@@ -110,7 +111,7 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 		{"env.TOKEN", "", "a value", "restore env.TOKEN as on cp-2, from a manifest or a backup that has it", onPurpose},
 		{"sidecars", "kms", "", "remove sidecars", "KMS plugin"},
 	} {
-		r := byHand(sibling.Change{Difference: sibling.Difference{Aspect: sibling.PodFields, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}})
+		r := byHand(sibling.Change{Difference: sibling.Difference{Aspect: sibling.PodFields, Name: tt.name, Value: tt.value, Good: tt.good, GoodFrom: []string{"cp-2"}}})
 		if r.Title != "keep a copy of the manifest outside its directory, then "+tt.title || !strings.Contains(r.Unless, tt.unless) {
 			t.Errorf("%s: got %q, unless %q", tt.name, r.Title, r.Unless)
 		}
@@ -120,10 +121,10 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 func TestWhatIsUndoneTogether(t *testing.T) {
 	added := func(name string) sibling.Change {
 		return sibling.Change{Program: condition.Controllers, Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
-			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", Siblings: []string{sibling.Kubeadm}}}
+			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", GoodFrom: []string{sibling.Kubeadm}}}
 	}
 	recorded := func(x sibling.Change) sibling.Change {
-		x.Healthy, x.Changed, x.Siblings, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{sibling.LastHealthy}, true
+		x.Healthy, x.Changed, x.GoodFrom, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{sibling.LastHealthy}, true
 		return x
 	}
 	undated := func(x sibling.Change) sibling.Change { x.Changed = time.Time{}; return x }
@@ -146,7 +147,7 @@ func TestWhatIsUndoneTogether(t *testing.T) {
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {
 		r := undoTogether(tt.blamed, []sibling.Change{tt.blamed, tt.other}, func(x sibling.Change) checks.Remedy {
-			return patient{pod: pod{name: "kube-controller-manager"}}.undoOne(x)
+			return faultyPod{pod: pod{name: "kube-controller-manager"}}.undoOne(x)
 		})
 		command := ""
 		if r.Action != nil {
@@ -178,7 +179,7 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296", false}, // its pod is not known
 	} {
 		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{Aspect: sibling.KubeletConfig, Name: tt.name, Value: tt.value, Others: tt.good, Siblings: []string{"cp-2"}}
+		x.Difference = sibling.Difference{Aspect: sibling.KubeletConfig, Name: tt.name, Value: tt.value, Good: tt.good, GoodFrom: []string{"cp-2"}}
 		if strings.HasPrefix(tt.name, "--") {
 			x.Program, x.Aspect = condition.Etcd, sibling.Flags
 		}
@@ -206,7 +207,7 @@ func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "correct runtimes.gvisor.runtime_type, and restart x.service; if v is the intended value", effect.StartPods},
 	} {
 		x := sibling.Change{Program: tt.program, Unit: "x.service", Edit: setup.Added}
-		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: "v", File: "/a.conf", Siblings: []string{tt.source}}
+		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: "v", File: "/a.conf", GoodFrom: []string{tt.source}}
 		r := byHand(x)
 		if !strings.HasPrefix(r.Title, tt.title) || r.Unless == "" || r.Effect != tt.restart || (r.If != "") != (tt.program == condition.Etcd) {
 			t.Errorf("%s: got %+v", tt.name, r)
@@ -217,9 +218,9 @@ func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 func TestAReplacedIssuerIsAddedAgain(t *testing.T) {
 	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
 	x.Difference = sibling.Difference{
-		Aspect: sibling.Flags, Name: "--service-account-issuer", Value: "https://b", Others: "https://a", Siblings: []string{sibling.LastHealthy},
+		Aspect: sibling.Flags, Name: "--service-account-issuer", Value: "https://b", Good: "https://a", GoodFrom: []string{sibling.LastHealthy},
 	}
-	r := patient{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undoOne(x)
+	r := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undoOne(x)
 	want := []edit.Change{{Op: edit.PrependFlag, Name: "service-account-issuer", Value: "https://a"}}
 	if !hasEdit(r) || !slices.Equal(r.Action.(*edit.File).Changes, want) {
 		t.Errorf("got %+v, want the changes %v", r, want)
@@ -229,8 +230,8 @@ func TestAReplacedIssuerIsAddedAgain(t *testing.T) {
 func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 	added := func(flag, value string) sibling.Change {
 		return sibling.Change{Program: condition.Kubelet, Unit: "kubelet.service", Edit: setup.Added, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
-			Aspect: sibling.Flags, Name: flag, Value: value, File: "/etc/default/kubelet", Siblings: []string{sibling.UnitFile},
-			Source: sibling.UnitDefault, Changed: time.Unix(600, 0),
+			Aspect: sibling.Flags, Name: flag, Value: value, File: "/etc/default/kubelet", GoodFrom: []string{sibling.UnitFile},
+			Source: baseline.UnitDefault, Changed: time.Unix(600, 0),
 		}}
 	}
 	blamed := added("--container-runtime", "remote")
@@ -243,7 +244,7 @@ func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 		{added("--container-runtime-endpoint", "unix:///run/other.sock"), 1},
 		{added("--container-runtime-endpoint", "unix:///run/containerd/containerd.sock"), 1}, // the default
 	} {
-		r := undoTogether(blamed, []sibling.Change{blamed, tt.other}, patient{}.undoOne)
+		r := undoTogether(blamed, []sibling.Change{blamed, tt.other}, faultyPod{}.undoOne)
 		if got := r.Action.(*edit.File).Changes; len(got) != tt.want {
 			t.Errorf("with %s: got %v, want %d changes", tt.other.Name, got, tt.want)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
@@ -32,7 +33,7 @@ func TestALinkedFileIsRestoredFirst(t *testing.T) {
 	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
 	changed := func(node string, age time.Duration, isInvalid bool) filecopy.Change {
 		return filecopy.Change{
-			Node: node, Unit: "containerd.service", Good: filecopy.Copy{Source: filecopy.Backup, Digest: "good", Description: file + ".bak"},
+			Node: node, Unit: "containerd.service", Good: filecopy.Copy{Source: baseline.Backup, Digest: "good", Description: file + ".bak"},
 			Version: host.Version{Role: host.Runtime, Type: host.RuntimeFile, Path: file, Digest: "bad", Modified: now.Add(-age), Invalid: isInvalid},
 		}
 	}
@@ -68,7 +69,7 @@ func TestAnOutdatedCopyIsNamedButNotRestored(t *testing.T) {
 	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
 	lost := filecopy.Change{
 		Node: "cp-1", Version: host.Version{Role: host.Kubelet, Type: host.KubeletFile, Path: "/config.yaml", Missing: true},
-		Good: filecopy.Copy{Source: filecopy.Backup, Description: "/config.yaml.bak"}, Outdated: &host.Trace{Kind: host.RestartTrace, At: now},
+		Good: filecopy.Copy{Source: baseline.Backup, Description: "/config.yaml.bak"}, Outdated: &host.Trace{Kind: host.RestartTrace, At: now},
 	}
 	v := (&checks.Verdict{Status: checks.Critical}).Observes(condition.ProcessDown).On(condition.Kubelet, "cp-1")
 	problem := diagnose.Problem{Root: checks.Finding(*v), Condition: condition.ProcessDown}

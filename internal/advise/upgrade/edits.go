@@ -66,7 +66,7 @@ func (p *pass) edits() {
 				fatal.add(x, i.node)
 			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
 				fields = append(fields, d.Name)
-			case d.Value == "" && d.Others == "mounted":
+			case d.Value == "" && d.Good == "mounted":
 				names = append(names, d.Name+" is not mounted (kubeadm mounts it)")
 			default:
 				names = append(names, d.String())

@@ -63,7 +63,7 @@ func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) 
 		return x, p.locatesData(i, d)
 	}
 	x.outcome, x.change = "with a database near or above its quota: "+d.String(), "store the present quota in etcd.local.extraArgs"
-	quota, _ := strconv.ParseInt(d.Others, 10, 64) // 0, the default, if it is not set
+	quota, _ := strconv.ParseInt(d.Good, 10, 64) // 0, the default, if it is not set
 	sizes, gap := each(p, etcd.DB)
 	for _, a := range sizes {
 		if a.Target.Is(i.Target) {
@@ -85,12 +85,12 @@ func (p *pass) locatesData(i instance, d sibling.Difference) bool {
 		stacked := p.Stored.Config.Etcd.External == nil && slices.ContainsFunc(p.of(lifecycle.Etcd), func(member instance) bool {
 			return slices.ContainsFunc(strings.FieldsFunc(member.flags["advertise-client-urls"], func(r rune) bool { return r == ',' }), kept)
 		})
-		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Others, ","), kept)
+		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Good, ","), kept)
 	case "--etcd-prefix", "--etcd-servers-overrides", "--wal-dir":
-		return setup.HazardOf(condition.Program(i.program), setup.Change{Setting: d.Name, From: d.Value, To: d.Others}).Harm == setup.RedirectsData
+		return setup.HazardOf(condition.Program(i.program), setup.Change{Setting: d.Name, From: d.Value, To: d.Good}).Harm == setup.RedirectsData
 	}
 	want := cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
-	return i.program == lifecycle.Etcd && d.Others == want && !p.keepsDataDir(i)
+	return i.program == lifecycle.Etcd && d.Good == want && !p.keepsDataDir(i)
 }
 
 // keepsDataDir reports whether etcd's data is where kubeadm expects it on the host, whatever its path in the container.

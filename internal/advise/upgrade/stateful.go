@@ -52,7 +52,7 @@ func rewriteOf(i instance, differences []sibling.Difference) rewrite {
 	maps.Copy(r.after, i.flags)
 	for _, d := range differences {
 		if d.Aspect == sibling.Flags {
-			r.after[strings.TrimPrefix(d.Name, "--")] = d.Others
+			r.after[strings.TrimPrefix(d.Name, "--")] = d.Good
 		}
 	}
 	return r
@@ -127,7 +127,7 @@ func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, 
 		for _, flag := range slices.Sorted(maps.Keys(i.flags)) {
 			dependents, file := dependentsOf(i.program, flag), i.flags[flag]
 			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && kube.IsMounted([]string{d.Value}, i.Manifest.OnHost(file)) {
-				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Others+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
+				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Good+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
 			}
 		}
 	case sibling.KubeletConfig:

@@ -20,20 +20,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
-)
-
-// A Source is the kind of place that a good version comes from.
-type Source int
-
-// The sources.
-const (
-	Record Source = iota + 1
-	Backup
-	Correction
-	Replica
 )
 
 // A Change is a file that differs from a good version.
@@ -67,7 +57,7 @@ func (x Change) String() string {
 
 // Saved returns when the good version was copied or last seen to work. It is zero for a replica or a correction.
 func (x Change) Saved() time.Time {
-	if x.Good.Source == Backup && x.Backup != nil {
+	if x.Good.Source == baseline.Backup && x.Backup != nil {
 		return x.Backup.Saved
 	}
 	if x.Good.Healthy.IsZero() {
@@ -81,7 +71,7 @@ const readWithin = 2 * time.Second
 
 // A Copy is a good version of a file.
 type Copy struct {
-	Source Source
+	Source baseline.Source
 	Digest string
 	// Description is the path of a backup, or what a correction does.
 	Description string
@@ -167,7 +157,7 @@ func (all Nodes) Changes(record *healthy.Record) (changes []Change) {
 				v.Traces = new(n.Node.ManifestTraces(v.Role))
 			}
 			good := all.goodVersion(n, v, record)
-			if good.Source == 0 || good.Digest == v.Digest {
+			if good.Source == baseline.None || good.Digest == v.Digest {
 				continue
 			}
 			service, _ := n.Files.SetupOf(v.Role)
@@ -186,7 +176,7 @@ const recent = 24 * time.Hour
 
 func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Copy {
 	if v.Correction != nil {
-		return Copy{Source: Correction, Digest: v.Correction.Digest, Description: v.Correction.Description}
+		return Copy{Source: baseline.Correction, Digest: v.Correction.Digest, Description: v.Correction.Description}
 	}
 	if v.Role == host.Etcd && v.IsFaulty() { // another version may name an earlier data directory
 		return Copy{}
@@ -212,7 +202,7 @@ func (all Nodes) goodVersion(n Node, v host.Version, record *healthy.Record) Cop
 	if v.Backup != nil && v.Modified.Sub(v.Backup.Saved) < recent {
 		return backupOf(v)
 	}
-	if shared := all.onReplicas(n, v); shared.Source != 0 {
+	if shared := all.onReplicas(n, v); shared.Source != baseline.None {
 		return shared
 	}
 	return backupOf(v)
@@ -222,7 +212,7 @@ func backupOf(v host.Version) Copy {
 	if v.Backup == nil {
 		return Copy{}
 	}
-	return Copy{Source: Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}
+	return Copy{Source: baseline.Backup, Digest: v.Backup.Digest, Description: v.Backup.Path}
 }
 
 // recordedOrNewer returns the content that a healthy run saw at some time, unless another source has what the file held later.
@@ -248,7 +238,7 @@ func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, record
 	if mayHaveChanged && isNewer && !slices.ContainsFunc(shared.Nodes, hadOtherContent) {
 		return shared
 	}
-	return Copy{Source: Record, Digest: p.File.Digest, Healthy: seen}
+	return Copy{Source: baseline.Record, Digest: p.File.Digest, Healthy: seen}
 }
 
 func recorded(record *healthy.Record, node, path string) *healthy.Part {
@@ -346,7 +336,7 @@ func (all Nodes) onReplicas(n Node, v host.Version) (shared Copy) {
 		if theirs.Invalid || theirs.HasCredential || !isOlder || !other.hasLoaded(theirs) || (shared.Digest != "" && theirs.Digest != shared.Digest) {
 			return Copy{}
 		}
-		shared = Copy{Source: Replica, Digest: theirs.Digest, Nodes: append(shared.Nodes, other.Node.Name), written: theirs.Modified}
+		shared = Copy{Source: baseline.Replica, Digest: theirs.Digest, Nodes: append(shared.Nodes, other.Node.Name), written: theirs.Modified}
 	}
 	isNotCopied := v.Missing && v.Type == host.ComponentFile
 	if v.Type == host.ManifestFile || (len(shared.Nodes) < 2 && !isNotCopied) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/putback"
 	"github.com/ktriage/ktriage/internal/model/restore"
@@ -36,7 +37,7 @@ func (all Nodes) Restorable(changes []Change, stored func(digest string) (string
 
 // forecast plans the repair as the node will.
 func (x Change) forecast(textOf func(digest string) (string, bool)) (_ host.Forecast, outdated *host.Trace) {
-	if x.Good.Source == Correction {
+	if x.Good.Source == baseline.Correction {
 		return x.Correction.Forecast, nil
 	}
 	if x.Type == host.ManifestFile && x.IsFaulty() { // the edit may find the mirror pod in etcd

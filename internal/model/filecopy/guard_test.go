@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -57,7 +58,7 @@ func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 
 func TestADeletedDropInHasTheTracesAndCopiesOfItsDirectory(t *testing.T) {
 	record := recordOf(healthy.File{Path: "/etc/kubelet.service.d/20-a.conf", Type: string(host.UnitFile), Digest: "recorded"})
-	for copied, want := range map[string]Source{"/root/20-a.conf.bak": Backup, "/root/20-ab.conf": Record} {
+	for copied, want := range map[string]baseline.Source{"/root/20-a.conf.bak": baseline.Backup, "/root/20-ab.conf": baseline.Record} {
 		n := node("cp-1", version("a", 100*time.Hour))
 		n.Files.Setups = []host.ProgramSetup{{Role: host.Kubelet, Unit: "kubelet.service"}}
 		n.Files.Directories = []host.ConfigDirectory{{
@@ -66,7 +67,7 @@ func TestADeletedDropInHasTheTracesAndCopiesOfItsDirectory(t *testing.T) {
 		}}
 		all := Nodes{n}
 		got := all.Restorable(all.Changes(record), nothingStored)
-		if len(got) != 1 || got[0].Good.Source != want || (got[0].Outdated != nil) != (want == Record) {
+		if len(got) != 1 || got[0].Good.Source != want || (got[0].Outdated != nil) != (want == baseline.Record) {
 			t.Errorf("%s: got %+v", copied, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -89,9 +90,9 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		case f.isOnUneditedReplica(i, d):
 		case n < 0:
 			ds = append(ds, d)
-		case ds[n].Source != Replica, ds[n].Theirs:
+		case ds[n].Source != baseline.Replica, ds[n].Theirs:
 			ds[n] = d
-		case isSameValue(d.Aspect, d.Name, ds[n].Others, d.Others):
+		case isSameValue(d.Aspect, d.Name, ds[n].Good, d.Good):
 			ds[n].ChangedTogether = true
 		}
 	}
@@ -103,14 +104,14 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 func (i *Instance) preferToRecord(ds []Difference, listed int, d Difference) []Difference {
 	if listed < 0 {
 		group, present := setup.GroupOf(d.Name), i.values(d.Aspect)
-		if group.Rejects(present) && !group.Rejects(present.With(d.Name, d.Others)) {
+		if group.Rejects(present) && !group.Rejects(present.With(d.Name, d.Good)) {
 			return append(ds, d)
 		}
 		return ds
 	}
 	recorded := ds[listed]
-	hasOtherValue := d.Others != "" && !isSameValue(d.Aspect, d.Name, recorded.Others, d.Others)
-	if hasOtherValue && recorded.Source != Replica && !recorded.Healthy.IsZero() {
+	hasOtherValue := d.Good != "" && !isSameValue(d.Aspect, d.Name, recorded.Good, d.Good)
+	if hasOtherValue && recorded.Source != baseline.Replica && !recorded.Healthy.IsZero() {
 		d.Healthy = recorded.Healthy
 		ds[listed] = d
 	}
@@ -145,8 +146,8 @@ func (i *Instance) differsFromBackup(b backup) (out []Difference) {
 				old = IsSet
 			}
 			out = append(out, Difference{
-				Aspect: a, Name: name, Value: value, Others: old, File: b.Of, Changed: i.modified[b.Of],
-				Source: Backup, Siblings: []string{b.name()}, ChangedTogether: true,
+				Aspect: a, Name: name, Value: value, Good: old, File: b.Of, Changed: i.modified[b.Of],
+				Source: baseline.Backup, GoodFrom: []string{b.name()}, ChangedTogether: true,
 			})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -26,7 +27,7 @@ func describeAll(changes []Change) string {
 	var out []string
 	for _, x := range changes {
 		if x.Aspect != Files {
-			out = append(out, strings.TrimSpace(fmt.Sprintf("%s %s=%s in %s, together: %t", x.Edit, x.Name, x.Others, x.Siblings[0], x.ChangedTogether)))
+			out = append(out, strings.TrimSpace(fmt.Sprintf("%s %s=%s in %s, together: %t", x.Edit, x.Name, x.Good, x.GoodFrom[0], x.ChangedTogether)))
 		}
 	}
 	slices.Sort(out)
@@ -148,7 +149,7 @@ func TestAKubeletSettingSinceABackup(t *testing.T) {
 	if got, want := describeAll(changes), "maxPods=200 in the backup "+file+"~, together: true"; got != want {
 		t.Fatalf("got %q, want %q", got, want)
 	}
-	if x := changes[0]; x.Source != Backup || !x.Modified["w-1"].Equal(now) {
+	if x := changes[0]; x.Source != baseline.Backup || !x.Modified["w-1"].Equal(now) {
 		t.Errorf("got %+v, want a backup as its source, and the file's mtime", x)
 	}
 }

@@ -53,12 +53,12 @@ func (x Change) IsRoutine() bool {
 
 // Forward leads from the good value to the present one.
 func (x Change) Forward() setup.Change {
-	return setup.Change{Setting: x.Name, From: x.Others, To: x.Value}
+	return setup.Change{Setting: x.Name, From: x.Good, To: x.Value}
 }
 
 // Back leads from the present value to the good one.
 func (x Change) Back() setup.Change {
-	return setup.Change{Setting: x.Name, From: x.Value, To: x.Others}
+	return setup.Change{Setting: x.Name, From: x.Value, To: x.Good}
 }
 
 // mostAdded is how many added settings of one instance can all be of its last edit. Routine ones are not counted.
@@ -69,7 +69,7 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 	for _, i := range f {
 		for _, x := range f.changes(i, s) {
 			same := slices.IndexFunc(out, func(y Change) bool {
-				return y.Program == x.Program && y.Name == x.Name && y.Value == x.Value && y.Others == x.Others && y.Edit == x.Edit && x.Edit != setup.Touched &&
+				return y.Program == x.Program && y.Name == x.Name && y.Value == x.Value && y.Good == x.Good && y.Edit == x.Edit && x.Edit != setup.Touched &&
 					y.Pending == x.Pending
 			})
 			if same < 0 {
@@ -117,7 +117,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 			x.Flag = i.readBy[d.File]
 		case d.Value == "":
 			x.Edit = setup.Removed
-		case d.Others == "":
+		case d.Good == "":
 			x.Edit = setup.Added
 		}
 		if d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
@@ -142,7 +142,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 	}
 	attachMounts(out)
-	out = slices.DeleteFunc(out, func(x Change) bool { return x.Aspect == MountPaths && x.Others == "" && i.usesMount(x.Name) })
+	out = slices.DeleteFunc(out, func(x Change) bool { return x.Aspect == MountPaths && x.Good == "" && i.usesMount(x.Name) })
 	for _, file := range slices.Sorted(maps.Keys(i.changes)) {
 		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
 		isRewritten := file == i.fileOf(NetworkConfig) // a network plugin's pod writes it at each start
@@ -171,7 +171,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 // attachMounts gives each flag the mounts that it uses and that the previous state of the file lacks.
 func attachMounts(changes []Change) {
 	for _, mount := range changes {
-		if mount.Aspect != MountPaths || mount.Others != "" || !mount.ChangedTogether {
+		if mount.Aspect != MountPaths || mount.Good != "" || !mount.ChangedTogether {
 			continue
 		}
 		for n, x := range changes {
@@ -219,7 +219,7 @@ func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared boo
 		switch {
 		case listed < 0 && !f.isOnUneditedReplica(i, d):
 			ds = append(ds, d)
-		case listed >= 0 && ds[listed].Theirs && Common("", d.Others, i.own...) == Common("", ds[listed].Others, f.Find(i.Program, ds[listed].Siblings[0]).own...):
+		case listed >= 0 && ds[listed].Theirs && Common("", d.Good, i.own...) == Common("", ds[listed].Good, f.Find(i.Program, ds[listed].GoodFrom[0]).own...):
 			ds[listed] = d // which has this node's address
 		}
 	}

@@ -79,7 +79,7 @@ func TestChanges(t *testing.T) {
 			}
 			var got []string
 			for _, x := range f.Changes(tt.stored) {
-				got = append(got, fmt.Sprintf("%s %s on %v unlike %v", x.Edit, x.Name, x.Nodes, x.Siblings))
+				got = append(got, fmt.Sprintf("%s %s on %v unlike %v", x.Edit, x.Name, x.Nodes, x.GoodFrom))
 			}
 			if s := strings.Join(got, "; "); s != tt.want {
 				t.Errorf("got  %s\nwant %s", s, tt.want)

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/provenance"
 )
@@ -47,17 +48,21 @@ func Common(flag, value string, own ...string) string {
 	return value
 }
 
-// A Difference is a setting on which the healthy siblings agree, and the instance does not. A value is empty if it is not set.
+// A Difference is a setting of an instance that does not have its good value. A value is empty if it is not set.
 type Difference struct {
-	Aspect              Aspect
-	Name, Value, Others string
-	Source              Source    // of Others
-	Siblings            []string  // the nodes of the replicas, or the name of another source
-	File                string    // that has it; empty if it is known from the API only
-	Changed             time.Time // when that file was edited; zero if not since the node was set up
-	// Theirs is set if Others has a sibling's own name or address in it, or a stand-in, and so is no value for this instance.
+	Aspect Aspect
+	Name   string
+	// Value is the present value, and Good the one that is known to work.
+	Value, Good string
+	// Source is the kind of place that Good comes from.
+	Source baseline.Source
+	// GoodFrom names that place for the operator: the nodes of the replicas, or one other source.
+	GoodFrom []string
+	File     string    // that has it; empty if it is known from the API only
+	Changed  time.Time // when that file was edited; zero if not since the node was set up
+	// Theirs is set if Good has a sibling's own name or address in it, or a stand-in, and so is no value for this instance.
 	Theirs bool
-	// Assumed is set if Others is kubeadm's default, and the cluster's configuration could not be read or does not cover it.
+	// Assumed is set if Good is kubeadm's default, and the cluster's configuration could not be read or does not cover it.
 	Assumed bool
 	// Healthy is the time of the last healthy run, if that had another value.
 	Healthy time.Time
@@ -72,7 +77,7 @@ type Difference struct {
 
 func (d Difference) String() string {
 	show := func(v string) string { return collectors.OneLine(cmp.Or(v, "not set"), 80) }
-	return fmt.Sprintf("%s is %s (%s: %s)", d.Name, show(d.Value), checks.List(d.Siblings, 3), show(d.Others))
+	return fmt.Sprintf("%s is %s (%s: %s)", d.Name, show(d.Value), checks.List(d.GoodFrom, 3), show(d.Good))
 }
 
 // Differences compares an instance with the others of its program that healthy accepts. It also reports whether there were any.
@@ -93,12 +98,12 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 			if !i.standsOut(a, name, others) || (a == Files || a == HostPaths) && (mine.value == "" || theirs.value == "") {
 				continue // a missing flag or mount is reported as that
 			}
-			d := Difference{Aspect: a, Name: name, Value: mine.value, Others: theirs.value, Source: Replica, File: cmp.Or(mine.file, file)}
+			d := Difference{Aspect: a, Name: name, Value: mine.value, Good: theirs.value, Source: baseline.Replica, File: cmp.Or(mine.file, file)}
 			d.Changed, d.Theirs = i.changes[d.File], !isTransferable(theirs.value, others[0])
 			for _, o := range others {
-				d.Siblings = append(d.Siblings, o.Node)
+				d.GoodFrom = append(d.GoodFrom, o.Node)
 			}
-			slices.Sort(d.Siblings)
+			slices.Sort(d.GoodFrom)
 			out = append(out, d)
 		}
 	}

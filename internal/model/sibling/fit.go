@@ -19,7 +19,7 @@ const (
 // fitOf judges one of an instance's differences.
 func fitOf(d Difference, all []Difference, present setup.Values) Fit {
 	group := setup.GroupOf(d.Name)
-	endsConflict := func(x Difference) bool { return group.Has(x.Name) && !group.Rejects(present.With(x.Name, x.Others)) }
+	endsConflict := func(x Difference) bool { return group.Has(x.Name) && !group.Rejects(present.With(x.Name, x.Good)) }
 	isLikelier := func(x Difference) bool { return endsConflict(x) && (!endsConflict(d) || x.Changed.After(d.Changed)) }
 	switch {
 	case !group.Rejects(present):

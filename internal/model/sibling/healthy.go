@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
@@ -93,21 +94,21 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 			continue
 		}
 		d := Difference{
-			Aspect: a, Name: c.Setting, Value: i.settings[a][c.Setting].value, Others: c.Old, File: i.fileOf(a), Changed: c.At, Healthy: c.After,
-			Source: Record, Siblings: []string{LastHealthy}, ChangedTogether: true,
+			Aspect: a, Name: c.Setting, Value: i.settings[a][c.Setting].value, Good: c.Old, File: i.fileOf(a), Changed: c.At, Healthy: c.After,
+			Source: baseline.Record, GoodFrom: []string{LastHealthy}, ChangedTogether: true,
 		}
 		if s, set := i.settings[a][c.Setting]; set {
 			d.File = s.file
 		}
-		if healthy.IsDigest(d.Others) || healthy.IsRedacted(d.Others) {
-			d.Others = IsSet
+		if healthy.IsDigest(d.Good) || healthy.IsRedacted(d.Good) {
+			d.Good = IsSet
 		}
 		switch n := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name }); {
 		case n < 0:
 			ds = append(ds, d)
-		case ds[n].Others == d.Others:
+		case ds[n].Good == d.Good:
 			ds[n].Healthy, ds[n].Assumed, ds[n].ChangedTogether = d.Healthy, false, true
-		case d.Others == IsSet:
+		case d.Good == IsSet:
 			ds[n].Healthy, ds[n].ChangedTogether = d.Healthy, true
 		default:
 			ds[n] = d

@@ -41,7 +41,7 @@ func TestChangesSinceTheLastHealthyRun(t *testing.T) {
 		}
 		var got []string
 		for _, x := range f.Changes(Stored{Healthy: &healthy.Record{At: now.Add(-time.Hour), Setup: healthy.Setup{Parts: then.Parts()}}}) {
-			got = append(got, fmt.Sprintf("%s %s, was %s in %v", x.Edit, x.Name, x.Others, x.Siblings))
+			got = append(got, fmt.Sprintf("%s %s, was %s in %v", x.Edit, x.Name, x.Good, x.GoodFrom))
 		}
 		if got := strings.Join(got, "; "); got != tt.want {
 			t.Errorf("%s:\n got %s\nwant %s", tt.name, got, tt.want)

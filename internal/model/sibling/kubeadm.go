@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
@@ -74,7 +75,7 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
 	altered := 0
 	for n, d := range out {
 		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == PodFields
-		if d.Others != "" && d.Aspect != Probes && d.Aspect != PodFields {
+		if d.Good != "" && d.Aspect != Probes && d.Aspect != PodFields {
 			altered++
 		}
 	}
@@ -128,9 +129,9 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 		case want == kubeadm.Any && value != "", a == HostPaths && value == "":
 		case a == KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
 		default:
-			d := Difference{Aspect: a, Name: prefix + name, Value: value, Others: want, Source: KubeadmModel, Siblings: []string{Kubeadm}, File: i.fileOf(a)}
+			d := Difference{Aspect: a, Name: prefix + name, Value: value, Good: want, Source: baseline.Kubeadm, GoodFrom: []string{Kubeadm}, File: i.fileOf(a)}
 			if d.Changed = i.changes[d.File]; want == kubeadm.Any {
-				d.Others = IsSet
+				d.Good = IsSet
 			}
 			out = append(out, d)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -20,11 +21,11 @@ var pauseTags = map[int]string{35: "3.10.1", 36: "3.10.2", 37: "3.10.2"}
 func (f Fleet) addSandboxImage(i *Instance, ds []Difference) {
 	for n, d := range ds {
 		isImage := slices.ContainsFunc(sandboxImageKeys, func(key string) bool { return strings.HasSuffix(d.Name, key) })
-		if d.Aspect != RuntimeConfig || !isImage || d.Source != UpstreamDefault || !d.Healthy.IsZero() {
+		if d.Aspect != RuntimeConfig || !isImage || d.Source != baseline.UpstreamDefault || !d.Healthy.IsZero() {
 			continue
 		}
 		if image, source := f.pauseImage(i); image != "" && image != d.Value {
-			ds[n].Others, ds[n].Source, ds[n].Siblings = image, NodeSetup, []string{source}
+			ds[n].Good, ds[n].Source, ds[n].GoodFrom = image, baseline.NodeSetup, []string{source}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -20,9 +21,9 @@ func TestTheSandboxImageGoesBackToTheOneOfTheNode(t *testing.T) {
 		kubelet.settings[Flags] = map[string]setting{"--pod-infra-container-image": {value: tt.flag}}
 		api.settings[Container] = map[string]setting{healthy.Image: {value: "example.com/k8s/kube-apiserver:" + tt.apiServer}}
 		api.byKubeadm = true
-		ds := []Difference{{Aspect: RuntimeConfig, Name: tt.key, Value: "other", Source: UpstreamDefault}}
-		if f.addSandboxImage(runtime, ds); ds[0].Others != tt.want {
-			t.Errorf("%+v: got %q", tt, ds[0].Others)
+		ds := []Difference{{Aspect: RuntimeConfig, Name: tt.key, Value: "other", Source: baseline.UpstreamDefault}}
+		if f.addSandboxImage(runtime, ds); ds[0].Good != tt.want {
+			t.Errorf("%+v: got %q", tt, ds[0].Good)
 		}
 	}
 }

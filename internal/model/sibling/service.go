@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -98,7 +99,7 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 	for _, a := range []Aspect{Flags, UnitSettings, RuntimeConfig, NetworkConfig} {
 		for _, name := range slices.Sorted(maps.Keys(i.settings[a])) {
 			s := i.settings[a][name]
-			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Source: UnitDefault, Siblings: []string{UnitFile}, Assumed: true}
+			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Source: baseline.UnitDefault, GoodFrom: []string{UnitFile}, Assumed: true}
 			if d.Changed.IsZero() || s.file == "" || slices.ContainsFunc(known, func(x Difference) bool { return x.Name == name }) {
 				continue
 			}
@@ -109,7 +110,7 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 			case listed && (s.value == entry.Default || slices.Contains(entry.Usual, s.value)):
 				continue
 			case listed, a == RuntimeConfig, a == Flags:
-				d.Others, d.Source, d.Siblings, d.Unproven = entry.Default, UpstreamDefault, []string{Upstream}, true
+				d.Good, d.Source, d.GoodFrom, d.Unproven = entry.Default, baseline.UpstreamDefault, []string{Upstream}, true
 			default:
 				continue
 			}

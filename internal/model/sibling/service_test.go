@@ -49,7 +49,7 @@ func TestChangesOfAService(t *testing.T) {
 	} {
 		var got []string
 		for _, x := range tt.fleet.Changes(Stored{Healthy: tt.record}) {
-			got = append(got, fmt.Sprintf("%s %s (%s: %s) in %s", x.Edit, x.Name, strings.Join(x.Siblings, ","), x.Others, x.File))
+			got = append(got, fmt.Sprintf("%s %s (%s: %s) in %s", x.Edit, x.Name, strings.Join(x.GoodFrom, ","), x.Good, x.File))
 		}
 		if s := strings.Join(got, "; "); s != tt.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, s, tt.want)
