@@ -1,21 +1,3 @@
-// Package advise chooses the steps that a report shows for a problem.
-//
-// If a quota, LimitRange, Pod Security label or APF object was changed in the ten minutes before it began to hold up work,
-// the first repair takes that change back. A new APF object is taken to be deliberate, and so is one that holds back a
-// flooding client.
-//
-// If a problem's own repair cannot be pasted, the revert of a linked change comes first. That is a changed setting that the problem
-// names or that serves the failing function. It can also be a whole configuration file that has a good version.
-// For a failing add-on, it can be an edit of the add-on's workload or ConfigMap.
-// In an outage, it can also be a webhook, policy binding or APIService that was just created.
-//
-// One step undoes a changed setting together with those that depend on it, such as a certificate and its key. It keeps the file's
-// other changes, because they may be deliberate. Such a step comes first, without a read-only step.
-// An undo that lowers a capacity, such as maxPods, says what must fit first.
-// It has a command only if ktriage fix measures the present use.
-//
-// If the run has other warnings, the verifying step gets --wait-for CHECK, so that they do not fail it. If the same check
-// also warns about another namespace, it gets --wait-for CHECK@NAMESPACE.
 package advise
 
 import (

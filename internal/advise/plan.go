@@ -5,7 +5,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
@@ -28,6 +27,8 @@ type Result struct {
 	// Reverted are the changes that an option takes back, and that the diagnosis does not blame.
 	Reverted []origin.Origin
 
+	// Candidates are the repairs that were proposed, with what became of each.
+	Candidates []Candidate
 	// Withheld has a clause for each reason why steps are not offered.
 	Withheld []string
 	// NoRepair says why the steps of a confirmed cause include no repair.
@@ -52,27 +53,35 @@ type planner struct {
 	check *checks.Check
 }
 
+func newPlanner(run Run, problem diagnose.Problem) planner {
+	subject := findingToRepair(problem)
+	return planner{run: run, problem: problem, subject: run.situationOf(subject), check: run.check(subject.Check)}
+}
+
 // Plan decides what to do about one problem of a run.
 func Plan(run Run, problem diagnose.Problem) Result {
-	subject := findingToRepair(problem)
-	p := planner{run: run, problem: problem, subject: run.situationOf(subject), check: run.check(subject.Check)}
+	p := newPlanner(run, problem)
 	var result Result
 
-	options, vetoes := p.stepsOfCheck(p.subject)
-	options = p.cover(options)
-	origins := run.Origins[diagnose.Hop{Check: problem.Root.Check, Target: problem.Root.Target}]
-	options = p.subject.WithObjectReverted(options, origins, problem.Status())
-	options, result.Reverted = p.subject.WithSettingReverted(options, problem)
-	options = p.subject.WithoutGuess(options, problem)
-	options = p.subject.WithAlarmDisarmed(options, problem)
-	options, tooDangerous := p.withholdDangerous(options)
-	if tooDangerous != "" {
-		result.Withheld = append(result.Withheld, tooDangerous)
-	}
-	result.Withheld = append(result.Withheld, situation.Withheld(vetoes)...)
+	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
+	own, refusals := p.stepsOfCheck(p.subject)
+	r := newRanking(p.cover(own), refusals.Rejected)
+	p.proposeObjectRevert(r)
+	p.proposeBlamedFlag(r)
+	result.Reverted = p.proposeLinkedChange(r)
 
-	result.Options, result.Next = p.withNextLook(options)
+	// Reject what the diagnosis is not sure enough for.
+	p.rejectGuess(r)
+	r.steps = p.subject.WithAlarmDisarmed(r.steps, problem)
+	if clause := p.rejectDangerous(r); clause != "" {
+		result.Withheld = append(result.Withheld, clause)
+	}
+	result.Withheld = append(result.Withheld, situation.Withheld(refusals.Vetoes)...)
+
+	// Choose the steps to show, and explain the choice.
+	result.Options, result.Next = p.withNextLook(slices.Clone(r.steps))
 	p.choose(&result)
+	result.Candidates = p.explain(r, result.Steps)
 	result.NoRepair = p.whyNoRepair(result)
 	if p.subject.IsLeftToProvider(problem) {
 		result.LeftTo = p.subject.At.Kind.Keeper()
@@ -87,18 +96,6 @@ func findingToRepair(problem diagnose.Problem) checks.Finding {
 	}
 	all := problem.Findings()
 	return all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
-}
-
-// stepsOfCheck returns the steps that the subject's check offers for one of its findings.
-func (p planner) stepsOfCheck(x situation.Situation) ([]advice.Step, []recovery.Veto) {
-	if p.check == nil {
-		return nil, nil
-	}
-	remedies := p.check.RemediesFor(x.Finding)
-	if !p.run.OwnChecks[p.check.ID] {
-		remedies = slices.Concat(x.Edits(), remedies)
-	}
-	return x.Steps(remedies)
 }
 
 // withNextLook finds the read-only step that best separates the possible causes.

@@ -11,10 +11,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/origin"
 )
@@ -41,8 +41,8 @@ type Run struct {
 	Functions []function.Status
 	// Origins are keyed by the root finding of their problem.
 	Origins map[diagnose.Hop][]origin.Origin
-	// ChangedFiles are the configuration files that have a good version.
-	ChangedFiles []filecopy.Change
+	// Drifts are what differs from a good state.
+	Drifts drift.List
 
 	// Connection holds the flags that suggested commands inherit.
 	Connection command.Connection
@@ -56,10 +56,10 @@ type Run struct {
 	Logins map[string]string
 }
 
-// StepsFor returns the steps for the remedies of a finding that is not part of the diagnosis, such as an upgrade blocker.
+// StepsFor returns the steps for the remedies of a finding that is not part of the diagnosis, such as an
+// upgrade blocker.
 func (r Run) StepsFor(f checks.Finding, remedies []checks.Remedy) []advice.Step {
-	steps, _ := r.seenFrom(f).Of(f).Steps(remedies)
-	return steps
+	return fitRemedies(r.seenFrom(f).Of(f), remedies...)
 }
 
 // check returns the check with an ID, or nil if the run does not have it.
@@ -98,17 +98,16 @@ func (r Run) seenFrom(f checks.Finding) situation.Run {
 	nodeViews := r.nodeViews()
 	_, logGap := logs.Seen.One(snapshot)
 	return situation.Run{
-		Snapshot:     snapshot,
-		NodeViews:    nodeViews,
-		Findings:     r.Findings,
-		Kind:         situation.Distribution(snapshot, r.Distribution),
-		Connection:   r.Connection,
-		Merged:       r.Views != nil,
-		NoHosts:      r.NoHosts,
-		Logins:       r.Logins,
-		Access:       access,
-		LogsRead:     logGap == nil || len(nodeViews) > 0, // each node has read its own
-		ChangedFiles: r.ChangedFiles,
+		Snapshot:   snapshot,
+		NodeViews:  nodeViews,
+		Findings:   r.Findings,
+		Kind:       situation.Distribution(snapshot, r.Distribution),
+		Connection: r.Connection,
+		Merged:     r.Views != nil,
+		NoHosts:    r.NoHosts,
+		Logins:     r.Logins,
+		Access:     access,
+		LogsRead:   logGap == nil || len(nodeViews) > 0, // each node has read its own
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -17,6 +18,7 @@ func (j Judge) listChanges(r Result) Result {
 	r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool { // the lists of single views are made anew
 		return f.Check == topology.FlagDrift.ID && f.Observation.Kind == c.ConfigChanged
 	})
+	r.compared = nil
 	r = r.drop("another finding says more about the same object", repeatsObject(r.Findings))
 	if !slices.Contains(j.Checks, topology.FlagDrift) {
 		return r
@@ -28,8 +30,8 @@ func (j Judge) listChanges(r Result) Result {
 		}
 	}
 	trouble := j.AllChanges || len(mentions) > 0 || slices.ContainsFunc(r.Findings, func(f checks.Finding) bool { return f.Has(c.TooYoung) })
-	all, found := r.Entities(), Result{Checks: []*checks.Check{topology.FlagDrift}}
-	changes := sibling.Read(all).Changes(r.Stored())
+	found := Result{Checks: []*checks.Check{topology.FlagDrift}}
+	changes := sibling.Read(r.Entities()).Changes(r.Stored())
 	errors := errorsOf(r.Findings)
 	for n, x := range changes {
 		if x.Good != sibling.IsSet && !x.Theirs {
@@ -43,12 +45,13 @@ func (j Judge) listChanges(r Result) Result {
 		if !trouble && x.Broken == "" && !x.Pending {
 			continue
 		}
-		f, ok := topology.OfChange(x, r.Snapshot.At, j.Undo(all, x, changes...))
+		f, ok := topology.OfChange(x, r.Snapshot.At)
 		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) && !j.AllChanges {
 			continue
 		}
 		if ok || j.AllChanges || hidesObjects(x, r.Findings) {
 			found.Findings = append(found.Findings, f)
+			r.compared = append(r.compared, comparedSetting{f, drift.Comparison{Change: x, All: changes}})
 			if x.Aspect == sibling.NetworkConfig {
 				r = r.drop("another finding names the setting in that file", repeatsPluginType(x))
 			}

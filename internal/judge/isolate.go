@@ -6,11 +6,13 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
+
+// Isolated marks the finding of an etcd member that is cut off from a cluster which has a leader.
+const Isolated condition.Flag = "isolated-member"
 
 // isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
 // cut off. The check that reports that view sees only its node.
@@ -29,24 +31,11 @@ func (Judge) isolate(r Result) Result {
 				WithCause("this etcd member is isolated and has no leader, although %s", proof).
 				Note(checks.NoteReason, "the member cannot reach %s", checks.List(f.Values(condition.Address), 4))
 			f.Observation.Blames = ""
-			f.Remedies, f.OwnRemediesOnly = isolatedRemedies, true
+			f.Marks = append(slices.Clip(f.Marks), string(Isolated))
 			r.Findings[i] = f
 		}
 	}
 	return r
-}
-
-var isolatedRemedies = []checks.Remedy{
-	{
-		Title:   "test the connection to a peer",
-		Command: "timeout 5 openssl s_client -connect {address} </dev/null",
-		Risk:    checks.ReadOnly,
-		Where:   effect.Node,
-	},
-	{
-		Title: "open the peer port in both directions, or repair the route; the member then catches up by itself",
-		Risk:  checks.Disruptive,
-	},
 }
 
 // LeaderSeen returns evidence that the main etcd has a leader, from a member or through an API server, or "".

@@ -10,6 +10,8 @@
 //  4. Explain: add the causes that no single check can see, and link causes to symptoms (package diagnose).
 //  5. Grade and rank: set severity by how far each cause reaches (reach.go and package impact), and order the problems.
 //
+// The judge then lists what differs from a good state (drifts.go), for packages link and advise.
+//
 // Every change of a finding's status goes through package revise, which records the reason.
 package judge
 
@@ -21,8 +23,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // A Judge holds what is the same for all findings of a run. The zero value judges findings alone.
@@ -43,8 +43,8 @@ type Judge struct {
 
 	// Reword applies the configuration to a new finding. It may be nil.
 	Reword func(*checks.Finding)
-	// Undo returns the step that takes back a changed setting, along with those of the others that belong to it.
-	Undo func(all *entity.List, change sibling.Change, others ...sibling.Change) checks.Remedy
+	// RecordedText returns the content of a file that the last healthy run saw, by its digest. It may be nil.
+	RecordedText func(digest string) (string, bool)
 }
 
 // Decide takes the result of one viewpoint through all steps, and diagnoses it.
@@ -63,7 +63,7 @@ func (j Judge) apply(steps []step, r Result) Result {
 		}
 		r = x.apply(j, r)
 	}
-	return j.Diagnose(r)
+	return j.listDrifts(j.Diagnose(r))
 }
 
 // Sample diagnoses the findings of a single collection, such as one refresh of ktriage top.

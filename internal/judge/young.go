@@ -7,14 +7,12 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
-
-// recentChange is how long after a change waiting work is taken for its possible effect (heuristic).
-const recentChange = 10 * time.Minute
 
 // YoungWork is work that waits, but has not waited long enough to be called stuck.
 type YoungWork struct {
@@ -39,7 +37,7 @@ func Young(d diagnose.Diagnosis, now time.Time) (out []YoungWork) {
 func changeBefore(work checks.Finding, all []checks.Finding, now time.Time) *checks.Finding {
 	for i := range all {
 		s, ok := setup.SuspectOf(all[i])
-		isRecent := ok && !s.Original && s.Edit != setup.Custom && now.Sub(s.At) <= recentChange
+		isRecent := ok && !s.Original && s.Edit != setup.Custom && drift.JustBefore.Includes(s.At, now)
 		if isRecent && slices.ContainsFunc(s.Serves, func(failure c.Kind) bool { return dependsOn(work, failure) }) {
 			return &all[i]
 		}

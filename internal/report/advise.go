@@ -25,7 +25,7 @@ func (r Run) forPlanner(observed []checks.Finding, functions []function.Status) 
 		Diagnosis:    r.Diagnosis,
 		Functions:    functions,
 		Origins:      r.Origins,
-		ChangedFiles: r.ChangedFiles,
+		Drifts:       r.Drifts,
 		Connection:   r.Connection,
 		Distribution: r.Distribution,
 		SSHHosts:     r.SSHHosts,
@@ -41,6 +41,7 @@ func (p *Problem) setPlan(plan advise.Result) {
 	if plan.Next != nil {
 		p.NextCommand = new(NewRemedy(*plan.Next))
 	}
+	p.Proposals = newProposals(plan.Candidates)
 	p.NoRepair = plan.NoRepair
 	p.LeftTo = plan.LeftTo
 	p.Examined = plan.Examined

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
@@ -20,7 +21,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -46,10 +46,9 @@ type Run struct {
 	Waiting    []Waiting
 	LookBack   *LookBack // may be nil
 	Setup      healthy.Setup
-	Healthy    *healthy.Record // the run to compare with; may be nil
-	// ChangedFiles are the configuration files that have a good version.
-	ChangedFiles []filecopy.Change
-	Activities   []activity.Activity // that may coincide with a problem
+	Healthy    *healthy.Record     // the run to compare with; may be nil
+	Drifts     drift.List          // what differs from a good state
+	Activities []activity.Activity // that may coincide with a problem
 	// Origins are keyed by the root finding of their problem.
 	Origins map[diagnose.Hop][]origin.Origin
 	// Views are the snapshots of a run with several viewpoints, by node, with "" for a workstation. Snapshot is one of them.

@@ -59,7 +59,8 @@
 //
 // A step can also have parts, the clauses of its title: action, where, if, unless, source and sideEffect. A problem's
 // rivals are the findings that were rejected as its cause, and behind says why it comes after the problem above it. A
-// target in also that is a witness only reports the trouble of a peer.
+// target in also that is a witness only reports the trouble of a peer. Its proposals are the repairs that were
+// considered: action, evidence, outcome (chosen, outranked or rejected) and reason.
 //
 // Problems, symptoms and bad findings have a description, which summary joins into one line:
 //

@@ -204,6 +204,8 @@ type Problem struct {
 	Remedies []Remedy              `json:"remedies"`
 	// Chosen are the steps to take: at most three, with the parts of one repair counted as one. Older reports have none: use [Problem.Steps].
 	Chosen []Remedy `json:"steps,omitempty"`
+	// Proposals are the repairs that were considered, by what evidence, and why each was or was not chosen.
+	Proposals []Proposal `json:"proposals,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.
 	NoRepair string `json:"noRepair,omitempty"`
 	Doc      string `json:"doc"` // the command that shows the rule's page

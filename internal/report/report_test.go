@@ -84,22 +84,3 @@ func TestADangerousRemedyNeedsAConfirmedCause(t *testing.T) {
 		t.Errorf("got the steps %v, want only to read the log, on the node because reads fail", steps)
 	}
 }
-
-func TestReadsFailWhileNoInstanceReachesEtcd(t *testing.T) {
-	readyz := func(s checks.Status, marks ...string) checks.Finding {
-		return checks.Finding{Status: s, Marks: marks, Observation: condition.Observation{Kind: condition.APINotReady}}
-	}
-	lostEtcd := readyz(checks.Warning, string(condition.HealthCheck)+"=etcd")
-	for name, tt := range map[string]struct {
-		findings []checks.Finding
-		want     bool
-	}{
-		"the only instance that responded": {[]checks.Finding{lostEtcd}, true},
-		"another instance is ready":        {[]checks.Finding{lostEtcd, readyz(checks.OK)}, false},
-		"another health check fails":       {[]checks.Finding{readyz(checks.Warning, string(condition.HealthCheck)+"=shutdown")}, false},
-	} {
-		if got := readsFail(nil, tt.findings); got != tt.want {
-			t.Errorf("%s: got %t, want %t", name, got, tt.want)
-		}
-	}
-}

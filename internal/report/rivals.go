@@ -31,7 +31,8 @@ func newRivals(p diagnose.Problem) (out []Rival) {
 	return out[:min(len(out), mostRivals)]
 }
 
-// ReasoningRows say why other findings are not the problem's cause, which results were revised, and why it has its place in the report.
+// ReasoningRows say why other findings are not the problem's cause, which results were revised,
+// why it has its place in the report, and how its repair was chosen.
 func (p Problem) ReasoningRows() (rows []Row) {
 	for _, r := range p.Rivals {
 		rows = append(rows, Row{Label: "rival", Text: string(r.Check) + " " + r.Target.String() + " was not taken for the cause of " +
@@ -43,5 +44,5 @@ func (p Problem) ReasoningRows() (rows []Row) {
 	if p.Behind != "" {
 		rows = append(rows, Row{Label: "order", Text: "after the problem above, because " + p.Behind.Reason()})
 	}
-	return rows
+	return append(rows, p.proposalRows()...)
 }

@@ -38,7 +38,7 @@ type DoctorOptions struct {
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
 	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
 
-	reverts *[]Revert // see Job
+	listsReverts bool // see Job
 }
 
 // A Diagnosis runs a job.
@@ -49,6 +49,8 @@ type Outcome struct {
 	Report *report.Report
 	Status checks.Status // of the report or, with a baseline, of the changes
 	NoData bool          // no check could be evaluated on a live cluster
+
+	reverts []Revert // only if the options list them
 }
 
 // Doctor diagnoses one cluster. If input files are unreadable, it returns both an
@@ -111,7 +113,10 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	}
 	defer o.Close()
 	j := Job{Checks: AtDepth(d.Checks, d.Deep || o.Deep, d.Named...), edits: env.unfinishedEdits(ctx, o, d)}
-	j.Memory, j.Partial, j.UpgradeTo, j.reverts = Keeps, len(d.Named) > 0, d.UpgradeTo, d.reverts
+	j.Memory = Keeps
+	j.Partial = len(d.Named) > 0
+	j.UpgradeTo = d.UpgradeTo
+	j.listsReverts = d.listsReverts
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0
 	if d.RecallOnly {
 		j.Memory = Recalls
@@ -124,12 +129,14 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 			j.Baseline = then.Baseline()
 		}
 	}
+	var reverts []Revert
 	diagnose := func(j Job) (*report.Report, error) {
 		if d.Record != "" {
 			return env.Record(ctx, o, j, RecordOptions{File: d.Record, Redact: true})
 		}
-		rep, _ := env.Diagnose(ctx, o, j)
-		return rep, nil
+		found := env.diagnose(ctx, o, j)
+		reverts = found.reverts
+		return found.report, nil
 	}
 	if d.Continue != nil {
 		rep, err = d.Continue(ctx, o, j, diagnose)
@@ -139,7 +146,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	if err != nil {
 		return Outcome{}, err
 	}
-	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep)}
+	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep), reverts: reverts}
 	switch {
 	case rep.Upgrade != nil: // --fail-on critical must not pass a cluster that was never reached
 		out.NoData = o.Meta == nil && rep.Upgrade.From == "" && rep.Status == checks.Unknown

@@ -6,12 +6,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
 
@@ -45,15 +44,9 @@ func (s Spec) reportEdits(_ context.Context, r Result) Result {
 	c := *host.EditUnfinished
 	c.Needs, c.Observes, c.Run = nil, condition.Hazard, func(p *checks.Pass) {
 		for _, e := range s.Edits {
-			p.Warn(collectors.Target{Component: collectors.Cluster, Name: "edit/" + e.ID},
-				"edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage).
-				OnlyRemedy(checks.Remedy{
-					Title: "restore the changed fields and end the edit", Action: &edit.Undo{ID: e.ID},
-					Risk: checks.Disruptive, Cost: effect.Cost{Undo: "make the edit again"},
-				}, checks.Remedy{
-					Title: "end the edit and leave the object as it is", If: "the edit works as intended", Action: &edit.Undo{ID: e.ID, Keep: true},
-					Risk: checks.Safe, Cost: effect.Cost{Confined: true, Undo: effect.Journal},
-				})
+			target := collectors.Target{Component: collectors.Cluster, Name: "edit/" + e.ID}
+			v := p.Warn(target, "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage)
+			repair.EndUnfinishedEdit(v, e.ID)
 		}
 	}
 	return Result{Checks: []*checks.Check{host.EditUnfinished}, Findings: s.check(r.Snapshot, []*checks.Check{&c}).Findings}

@@ -36,7 +36,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/judge"
@@ -99,6 +98,7 @@ type Spec struct {
 	companionResult func() Result        // waits for it
 	workstation     *collectors.Snapshot // for a node's capture, that of the run which it is part of; else nil
 	oneOfSeveral    bool                 // its result will be combined with those of other viewpoints
+	texts           textStore            // has the files of the last healthy run
 	shortcut        *shortcut            // nil if the run keeps its window
 }
 
@@ -117,8 +117,8 @@ type Result = judge.Result
 func (s Spec) judge() judge.Judge {
 	return judge.Judge{
 		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node, AllChanges: s.AllChanges,
-		Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, Reword: s.Reword, Undo: repair.Undo,
-		OneOfSeveral: s.oneOfSeveral,
+		Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, Reword: s.Reword,
+		OneOfSeveral: s.oneOfSeveral, RecordedText: s.texts.read,
 	}
 }
 

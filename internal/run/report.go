@@ -48,12 +48,25 @@ type Job struct {
 
 	recorder *capture.Recorder
 	edits    []*journal.Entry
-	reverts  *[]Revert // if set, it gets the changes that can be taken back
+	// listsReverts makes the diagnosis list every change that can be taken back.
+	listsReverts bool
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
 // not be collected is in the report. Cancelling ctx ends collection only.
 func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report, capture.Meta) {
+	d := env.diagnose(ctx, o, j)
+	return d.report, d.meta
+}
+
+// diagnosed is what one diagnosis has produced.
+type diagnosed struct {
+	report  *report.Report // nil if the run only collects
+	meta    capture.Meta
+	reverts []Revert // only if the job lists them
+}
+
+func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	memory := env.recollect(ctx, o, j)
 	started, wait := env.Now(), o.Window
 	spec := Spec{
@@ -70,7 +83,8 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		spec.Healthy = env.texts().filter(spec.Healthy)
 	}
 	spec.Forgetful, spec.UpgradeTo, spec.Reword = !env.Remembers(), j.UpgradeTo, env.Reword
-	spec.AllChanges = j.reverts != nil
+	spec.AllChanges = j.listsReverts
+	spec.texts = env.texts()
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)
@@ -114,7 +128,7 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 		m = *o.Meta
 	}
 	if spec.onlyCollects() {
-		return nil, m
+		return diagnosed{meta: m}
 	}
 	cost := m.Cost
 	m.Others = nil
@@ -132,8 +146,9 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 			doc.Logins[n.Name] = n.login
 		}
 	}
-	if j.reverts != nil {
-		*j.reverts = revertsOf(result, own, doc, env.texts())
+	var reverts []Revert
+	if j.listsReverts {
+		reverts = env.listReverts(result, own, doc.Logins)
 	}
 	doc.Remembered, doc.Setup, doc.Healthy = o.past != nil, result.Setup(), result.LastHealthy()
 	doc.Budgets = bottleneck.Corrected(budget.All(result.Viewpoints()...), result.Findings)
@@ -150,19 +165,17 @@ func (env *Env) Diagnose(ctx context.Context, o *Origin, j Job) (*report.Report,
 	if j.UpgradeTo != 0 {
 		rep = spec.upgradeReport(result, doc, rep)
 	}
-	return rep, m
+	return diagnosed{report: rep, meta: m, reverts: reverts}
 }
 
 // ReportOf returns the input of the report on a result.
 func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collectors.Cost) report.Run {
-	files := filecopy.Read(r.Viewpoints())
 	return report.Run{
 		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
 		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
-		ChangedFiles: files.Restorable(files.Changes(r.LastHealthy()), env.texts().read),
-		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(),
+		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(), Drifts: r.Drifts,
 	}
 }
 

@@ -14,10 +14,19 @@ type result struct {
 }
 
 // annotations run in this order. Each sees the problems with what the earlier ones have added.
-var annotations = []func(result) result{rewordReached, nameUsers, nameThresholds, offerUndo, offerCredentials, offerSigningKeys, describeSuspects, nameRelatedChanges}
+var annotations = []func(result) result{
+	rewordReached,
+	nameUsers,
+	nameThresholds,
+	nameEditedFiles,
+	noteRefusals,
+	describeSuspects,
+	nameRelatedChanges,
+}
 
 // Problems annotates the problems of a result that the judge has decided.
 func Problems(j judge.Judge, r judge.Result) judge.Result {
+	r = withRemedies(r)
 	for _, annotate := range annotations {
 		r = annotate(result{j.Diagnose(r), j.OnNode, j.OneOfSeveral}).Result
 	}

@@ -19,6 +19,15 @@ import (
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
+// resultWith returns a result that has one problem, and some changes beside it.
+func resultWith(now time.Time, root checks.Finding, changes ...checks.Finding) result {
+	return result{Result: judge.Result{
+		Snapshot:  &collectors.Snapshot{At: now},
+		Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{{Root: root}}, Rest: changes},
+		Drifts:    judge.DriftsIn(changes),
+	}}
+}
+
 func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {
 	now := time.Now()
 	change := func(p c.Program, name string, edit setup.Edit, ago time.Duration, nodes ...string) checks.Finding {
@@ -49,9 +58,7 @@ func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {
 		},
 	} {
 		exits := checks.Finding(*(&checks.Verdict{Check: "exits"}).Quoting("cannot use --named").On(c.Kubelet, "cp-1"))
-		r := nameRelatedChanges(result{Result: judge.Result{Snapshot: &collectors.Snapshot{At: now}, Diagnosis: diagnose.Diagnosis{
-			Problems: []diagnose.Problem{{Root: exits}}, Rest: tt.changes,
-		}}})
+		r := nameRelatedChanges(resultWith(now, exits, tt.changes...))
 		var got []string
 		for _, o := range r.Origins[diagnose.Hop{Check: exits.Check, Target: exits.Target}] {
 			got = append(got, o.Summary)
@@ -70,10 +77,8 @@ func TestAFailingAddOnNamesTheRecentEditsOfItsObjects(t *testing.T) {
 		return checks.Finding(*s.Mark(&checks.Verdict{Check: check, Status: checks.Info}).WithCause("%s %s", check, object))
 	}
 	crash := checks.Finding{Check: "crash", Target: collectors.Target{Component: collectors.Controllers, Name: "kube-system/kube-proxy"}}
-	r := nameRelatedChanges(result{Result: judge.Result{Snapshot: &collectors.Snapshot{At: now}, Diagnosis: diagnose.Diagnosis{
-		Problems: []diagnose.Problem{{Root: crash}},
-		Rest:     []checks.Finding{edit("own", c.ServicesFail, time.Minute), edit("old", c.ServicesFail, time.Hour), edit("other", c.ClusterDNSFails, time.Minute)},
-	}}})
+	r := nameRelatedChanges(resultWith(now, crash,
+		edit("own", c.ServicesFail, time.Minute), edit("old", c.ServicesFail, time.Hour), edit("other", c.ClusterDNSFails, time.Minute)))
 	if got := r.Origins[diagnose.Hop{Check: crash.Check, Target: crash.Target}]; len(got) != 1 || got[0].Summary != "setup-addon-defaults own" {
 		t.Errorf("got %v, want only the add-on's own recent edit", got)
 	}
@@ -84,18 +89,6 @@ func TestAProblemNamesTheNewDaemonSetOfItsClient(t *testing.T) {
 	for name, want := range map[string]bool{"monitoring/agent": true, "monitoring/age": false, "other/agent": false} {
 		if got := names(storm, origin.OfChange(healthy.Change{Action: healthy.Created, Kind: "DaemonSet", Name: name})); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)
-		}
-	}
-}
-
-func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
-	now := time.Now()
-	plugins := sibling.Difference{Name: "--enable-admission-plugins", Value: "AlwaysPullImages", Changed: now}
-	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: plugins}, now)
-	for after, want := range map[time.Duration]bool{time.Minute: true, -time.Minute: false} {
-		pull := checks.Finding{Observation: c.Observation{Kind: c.ImageUnavailable, Course: c.Course{First: now.Add(after)}}}
-		if got := configures(edit, diagnose.Problem{Root: pull}); got != want {
-			t.Errorf("a pull that fails %s after the change: got %t, want %t", after, got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/sibling"
@@ -69,9 +70,8 @@ func suspectOf(r result, fleet sibling.Fleet, p diagnose.Problem) (suspect, bool
 
 // precedes reports whether a change was made at most that long before the failure. A crash loop dates only its last round,
 // and an earlier symptom can be an earlier fault's, so a recent change always counts.
-func (s suspect) precedes(change, now time.Time, within time.Duration) bool {
-	lead := s.onset.Sub(change)
-	return !change.IsZero() && (now.Sub(change) < within || !s.onset.IsZero() && lead > -5*time.Second && lead < within)
+func (s suspect) precedes(change, now time.Time, within drift.Window) bool {
+	return !change.IsZero() && (within.Includes(change, now) || within.Precedes(change, s.onset))
 }
 
 // objectKinds are the subjects that the API server stores.
@@ -83,9 +83,6 @@ func liesInObject(p diagnose.Problem) bool {
 	isKnown := p.Confidence == diagnose.Confirmed && trait.ClassOf(p.Condition) == trait.Specific
 	return isKnown && !trait.OfProgram(p.Condition) && slices.Contains(objectKinds, p.Root.Subject.Kind)
 }
-
-// differsWithin is how long before a failure a change is mentioned.
-const differsWithin = time.Hour
 
 // exitWithin is how long an exit is mentioned: the kubelet's longest back-off, twice.
 const exitWithin = 10 * time.Minute
@@ -109,7 +106,7 @@ func describeSuspects(r result) result {
 			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && diagnose.IsOfRuntime(p.Root) {
 				file, at = runtime.LastChange()
 			}
-			if file != "" && !liesInObject(p) && x.precedes(at, now, differsWithin) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
+			if file != "" && !liesInObject(p) && x.precedes(at, now, drift.Recently) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {
 				onset := x.onset
 				if p.Root.Observation.During.From.IsZero() && at.Sub(onset) >= origin.DatingError { // that symptom can be an earlier fault's
 					onset = time.Time{}

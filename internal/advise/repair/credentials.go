@@ -49,6 +49,19 @@ func Credentials(p pki.Plan, replicas []string) (checks.Remedy, bool) {
 	return r, !p.IsEmpty()
 }
 
+// RestoreCA returns the remedy for a CA that was changed, and whose earlier version was not found.
+func RestoreCA(node string, a *pki.Authority) checks.Remedy {
+	return checks.Remedy{
+		Title: fmt.Sprintf("restore %s and %s from another control-plane node or a backup, "+
+			"and restart the components that read them; "+
+			"do not renew certificates before that, because the cluster would not trust them",
+			a.Path, pki.KeyOf(a.Path)),
+		On:    node,
+		Where: effect.Node,
+		Risk:  checks.Disruptive,
+	}
+}
+
 // ChooseCA names the two ways out of a rotation. It has no command, because the files do not tell whether the new CA is meant.
 func ChooseCA(node string, a *pki.Authority) checks.Remedy {
 	names := func(files []string) string {

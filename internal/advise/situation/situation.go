@@ -29,11 +29,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
@@ -58,8 +56,6 @@ type Run struct {
 	ReadsFail bool
 	// NoKubelet lists the nodes whose kubelet the API server cannot reach, so that kubectl cannot get their pods' logs.
 	NoKubelet []string
-	// ChangedFiles are the configuration files that have a good version.
-	ChangedFiles []filecopy.Change
 	// LoneMember is the result of [FindLoneMember].
 	LoneMember *LoneMember
 }
@@ -89,57 +85,6 @@ func (x Situation) Edits() []checks.Remedy {
 	return repair.Manifest(x.Snapshot, x.Finding, repair.Subject{
 		Component: x.At.Value("component"), Node: x.At.Value("node"), Pod: x.At.Known[podName],
 	})
-}
-
-// Steps returns the steps for the remedies that the evidence allows, and why it withholds the others.
-func (x Situation) Steps(rs []checks.Remedy) (steps []advice.Step, vetoes []recovery.Veto) {
-	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
-	if x.isAboutLoneMember(e) {
-		e.Alone, e.Stopped = true, x.LoneMember.IsStopped
-	}
-	known := decided(x.Snapshot, x.Finding, e)
-	var withheld []withheldStep
-	begun := false // the repair that a remedy with Then completes was offered
-	start := 0     // its index, unless an earlier step has its command
-	for _, r := range x.withoutUnprovenReverts(rs) {
-		holds, sure := known[r.When]
-		if sure {
-			r.When = ""
-		}
-		s, ok := x.Step(r)
-		if e.Alone && comparesMembers(s) {
-			continue
-		}
-		if ok = ok && (holds || !sure) && (begun || !r.Then); ok {
-			if v, vetoed := x.review(&s, e); vetoed {
-				withheld = append(withheld, withheldStep{s, v})
-				if instead, applies := x.Step(v.Instead); applies && v.Instead.Title != "" {
-					steps = advice.Add(steps, instead)
-				}
-				ok = false
-			}
-		}
-		if ok {
-			s = x.guarded(s, r)
-		}
-		switch before := len(steps); {
-		case ok && r.Then: // two repairs may end with the same step
-			steps = slices.Concat(steps[:start], advice.Add(steps[start:], s))
-		case ok:
-			if steps, start = advice.Add(steps, s), 0; len(steps) > before {
-				start = before
-			}
-		}
-		if r.Role.Or(r.Risk) == checks.Repair {
-			begun = ok
-		}
-	}
-	steps = withoutBareRestore(withoutManualForms(steps, withheld))
-	vetoes = vetoesToReport(steps, withheld)
-	if x.At.Kind.Managed() && len(rs) > 0 && len(steps) == 0 {
-		steps = append(steps, x.supportStep())
-	}
-	return steps, vetoes
 }
 
 // Step returns the step for one remedy, with the flags that ktriage needs here. It withholds nothing.

@@ -244,7 +244,8 @@ func BudgetOf(problem []checks.Finding, budgets []budget.Budget) *budget.Budget 
 // edit returns a finding for changes. It copies what the finding shares with the input.
 func (w *weighing) edit(i int) *checks.Verdict {
 	f := &w.findings[i]
-	f.Marks, f.Numbers, f.Remedies = slices.Clone(f.Marks), maps.Clone(f.Numbers), slices.Clone(f.Remedies)
+	f.Marks = slices.Clone(f.Marks)
+	f.Numbers = maps.Clone(f.Numbers)
 	return f.Revise()
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
@@ -86,11 +85,9 @@ func (w *weighing) describeLinks(causes []int) {
 		if !byKernel {
 			v.Note(checks.NoteCaveat, "the RTT is etcd's own measurement, so it includes any wait for a CPU")
 		}
-		if v.OwnRemediesOnly = true; m.IsLeader && isAtOneMember {
-			v.Remedy(w.moveLeader()...)
+		if m.IsLeader && isAtOneMember {
+			v.With(NextLeader, w.nextLeader())
 		}
-		v.Remedy(etcdchecks.PeerRTTHigh.Remedies[0], repairLink)
+		v.Flag(SlowLink)
 	}
 }
-
-var repairLink = checks.Remedy{Title: "stop any traffic that saturates the node's network link, or repair the node's route to the other etcd members", Risk: checks.Disruptive, Where: effect.Node}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -80,7 +81,7 @@ func (t *topology) markPreexisting(problems []Problem) {
 		}
 	}
 	ago := t.latest.Sub(changed)
-	if changed.IsZero() || ago > differsWithin {
+	if changed.IsZero() || !drift.Recently.Includes(changed, t.latest) {
 		return
 	}
 	for i, p := range problems {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -53,7 +54,7 @@ func (a settingCandidate) isInSameFile(b settingCandidate) bool {
 func markSuperseded(candidates []settingCandidate) {
 	for i, x := range candidates {
 		candidates[i].superseded = slices.ContainsFunc(candidates, func(y settingCandidate) bool {
-			return x.isInSameFile(y) && y.suspect.At.Sub(x.suspect.At) > clockSlack
+			return x.isInSameFile(y) && y.suspect.At.Sub(x.suspect.At) > drift.ClockSkew
 		})
 	}
 }

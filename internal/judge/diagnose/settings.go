@@ -8,21 +8,15 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// How long before a failure a change can be its cause (heuristics).
-const (
-	differsWithin    = time.Hour        // it made a setting differ from a good value
-	dependencyWithin = 10 * time.Minute // of what the failing program or function depends on
-	touchedWithin    = 2 * time.Minute  // nothing but its time is known
-	clockSlack       = 5 * time.Second
-
-	mostRivals = 2
-)
+// mostRivals is how many other changes a blame names.
+const mostRivals = 2
 
 // A blame is the diagnosis that a setting causes what is below it.
 type blame struct {
@@ -170,7 +164,7 @@ func (t *topology) actors(root *observation) []c.Program {
 }
 
 // horizon returns how long before the failure the change may lie, or 0 if it is not on the failure's path.
-func (t *topology) horizon(x settingCandidate, root *observation, here bool) time.Duration {
+func (t *topology) horizon(x settingCandidate, root *observation, here bool) drift.Window {
 	harm, cause := trait.HarmOf(root.Kind), root.cause()
 	ownProcess := (harm == trait.Process || harm == trait.Container) && !isFunction(root) && len(root.programs) > 0 && !slices.Contains(root.programs, c.Workload)
 	client := slices.Contains(clientFaults, cause)
@@ -193,7 +187,7 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 	case x.suspect.Raised && root.Kind == c.RequestTooLarge:
 		return 0 // the error quotes the new limit, and the old one would reject more
 	case x.reached:
-		return differsWithin
+		return drift.Recently
 	case x.isRoutine() && !x.proven() && !reachesLimit(x.suspect, t.all):
 		return 0
 	case t.isInnocent(x, root, here):
@@ -201,27 +195,27 @@ func (t *topology) horizon(x settingCandidate, root *observation, here bool) tim
 	case !x.mentioned && !(ownProcess && x.located) && t.limitHasRoom(x.suspect):
 		return 0
 	case x.mentioned && (served || x.located || client || ofServer || (x.fault && cause == c.ObjectMissing)):
-		return differsWithin
-	case isRejectedByPlugin(root) && x.configuresAdmission() && t.beginningOf(root).Sub(x.suspect.At) > -clockSlack:
-		return dependencyWithin
+		return drift.Recently
+	case isRejectedByPlugin(root) && x.configuresAdmission() && t.beginningOf(root).Sub(x.suspect.At) > -drift.ClockSkew:
+		return drift.JustBefore
 	case !configurable && x.upstream && here && harm == trait.Workloads && root.class() < trait.Specific && x.suspect.Edit != setup.Touched:
-		return dependencyWithin
+		return drift.JustBefore
 	case !configurable:
 		return 0
 	case x.suspect.Edit == setup.Touched:
 		if root.class() == trait.Specific || root.Says > 0 {
 			return 0
 		} else if served && isFunction(root) {
-			return dependencyWithin
+			return drift.JustBefore
 		} else if served || x.located {
-			return touchedWithin
+			return drift.Immediately
 		}
 	case served, x.located && (root.class() < trait.Specific || root.Logged || x.fault):
-		return differsWithin
+		return drift.Recently
 	case cause == c.LeaseLost && t.leadsAgain():
 		return 0 // the restart that applied the setting cost the Lease, and the setting itself works
 	case ofServer && mayAnswerWith(x.suspect, cause):
-		return dependencyWithin
+		return drift.JustBefore
 	}
 	return 0
 }
@@ -295,7 +289,7 @@ func IsOfRuntime(f checks.Finding) bool {
 // precedes reports whether the time of a change fits a failure. A crash loop dates only its last round, and an earlier symptom
 // can be an earlier fault's, so a recent change of a value counts whenever the failure began. An old one counts if no healthy run
 // has had it, and more than its place speaks against it.
-func (t *topology) precedes(x settingCandidate, root *observation, signs []*observation, within time.Duration) bool {
+func (t *topology) precedes(x settingCandidate, root *observation, signs []*observation, within drift.Window) bool {
 	var onset time.Time
 	for _, o := range signs {
 		if from := o.During.From; !from.IsZero() && from.Before(t.latest) && (onset.IsZero() || from.Before(onset)) {
@@ -303,19 +297,25 @@ func (t *topology) precedes(x settingCandidate, root *observation, signs []*obse
 		}
 	}
 	at := x.suspect.At
-	lead, healthy := onset.Sub(at), x.suspect.Healthy
-	untried := !healthy.IsZero() && x.suspect.Edit != setup.Touched && (t.latest.Sub(healthy) < within || x.mentioned || x.reached || x.served && root.Status == checks.Critical)
+	healthy := x.suspect.Healthy
+	isTouched := x.suspect.Edit == setup.Touched
+	hasMoreThanPlace := x.mentioned || x.reached || (x.served && root.Status == checks.Critical)
+	untried := !healthy.IsZero() && !isTouched && (within.Includes(healthy, t.latest) || hasMoreThanPlace)
+	servesUndatedFailure := x.served && onset.IsZero()
+	isLongAfter := !onset.IsZero() && at.Sub(onset) > time.Duration(drift.JustBefore)
+	isAddedLongAfter := x.suspect.Edit == setup.Added && isLongAfter
+	mayBeReaction := (isTouched && !servesUndatedFailure) || isAddedLongAfter
 	switch {
 	case x.fault, x.suspect.Needed && x.served:
 		return true
 	case at.IsZero():
 		return x.mentioned || untried
-	case !onset.IsZero() && lead > -clockSlack && lead < within:
+	case within.Precedes(at, onset):
 		return true
-	case !x.mentioned && (x.suspect.Edit == setup.Touched && !(x.served && onset.IsZero()) || x.suspect.Edit == setup.Added && !onset.IsZero() && lead < -dependencyWithin):
+	case mayBeReaction && !x.mentioned:
 		return false // somebody may have reacted to the failure
 	}
-	return t.latest.Sub(at) < within || untried
+	return within.Includes(at, t.latest) || untried
 }
 
 // markAsCause makes a setting the cause of a root.

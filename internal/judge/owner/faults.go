@@ -3,6 +3,7 @@ package owner
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -18,7 +19,8 @@ type fault struct {
 	kind    c.Kind // of the error in its log, if that is RBACDenied or APIRemoved
 	certain bool   // it explains the finding by itself
 	passing bool   // a rollout has it for a moment
-	repairs []checks.Remedy
+	defect  Defect
+	denial  operator.Denial // of the defect LacksPermission
 }
 
 // The shares of CFS periods in which a container is throttled. The lower is that of kubernetes-mixin's CPUThrottlingHigh. It explains
@@ -49,19 +51,19 @@ func (x examined) lacksPods() (fault, bool) {
 	w, p := x.Workload, x.Pod
 	switch {
 	case w.Want == 0 && w.Kind == operator.DaemonSet:
-		return fault{cause: "selects no node", certain: true, repairs: byHand("correct the DaemonSet's nodeSelector, affinity or tolerations")}, true
+		return fault{cause: "selects no node", certain: true, defect: SelectsNoNode}, true
 	case w.Want == 0:
-		return fault{cause: "is scaled to 0 replicas", certain: true, repairs: x.scaleUp()}, true
+		return fault{cause: "is scaled to 0 replicas", certain: true, defect: ScaledToZero}, true
 	case p == nil && w.CreateError != "":
 		return fault{cause: "cannot create its pods", quote: checks.Quote{Text: w.CreateError}, certain: true,
-			repairs: byHand("remove what the quoted error names as the reason for rejecting the pods")}, true
+			defect: PodsRejected}, true
 	case p == nil:
 		return fault{cause: "has no pods", passing: true}, true
 	case p.State == operator.Unschedulable:
 		return fault{cause: "has an unschedulable pod", quote: checks.Quote{Text: p.Message}, certain: true, passing: true}, true
 	case p.State == operator.CannotStart:
 		return fault{cause: fmt.Sprintf("cannot start container %s (%s)", p.Container.Name, p.Reason), quote: checks.Quote{Text: p.Message}, certain: true,
-			repairs: append(x.rollBack(), byHand("correct the image, or create the object that the quoted error names")...)}, true
+			defect: CannotStart}, true
 	case p.State == operator.Starting:
 		return fault{cause: "has a pod that has not started yet", passing: true}, true
 	}
@@ -76,10 +78,10 @@ func (x examined) isOOMKilled() (fault, bool) {
 	cause := fmt.Sprintf("was OOM-killed %s ago", checks.Span(k.Exit.Ago))
 	if k.MemoryBytes == 0 {
 		return fault{cause: fmt.Sprintf("%s on node %s, although container %s has no memory limit", cause, x.Pod.Node, k.Name),
-			repairs: byHand("raise the container's memory request, or free memory on its node")}, true
+			defect: NodeOutOfMemory}, true
 	}
 	return fault{cause: fmt.Sprintf("%s at the %s memory limit of container %s", cause, checks.Bytes(k.MemoryBytes), k.Name),
-		certain: !k.Running || k.Restarts > 1, repairs: x.raiseMemory()}, true
+		certain: !k.Running || k.Restarts > 1, defect: AtMemoryLimit}, true
 }
 
 // An error of a running controller is current if it has recurred for longer than a race at its installation lasts, and
@@ -110,13 +112,13 @@ func (x examined) cannotUseAPI() (fault, bool) {
 		isOfLease := d.Resource == "leases"
 		return fault{
 			cause: fmt.Sprintf("lacks the RBAC permission to %s %s", d.Verb, resourceOf(d)), quote: quoteOf(e), kind: c.RBACDenied,
-			certain: isOfLease || (isRead(d) && (isDown || x.duty != renewing)), repairs: x.restoreAccess(d),
+			certain: isOfLease || (isRead(d) && (isDown || x.duty != renewing)), defect: LacksPermission, denial: d,
 		}, true
 	}
 	if e := x.Log.Find(func(e operator.Error) bool { return e.Kind == c.APIRemoved && isCurrent(e) }); e != nil {
 		return fault{
 			cause: "needs an API that the cluster does not serve", quote: quoteOf(e), kind: c.APIRemoved, certain: isDown || x.duty != renewing,
-			repairs: byHand("install the CRD that the quoted error names, or a release of the controller that supports this Kubernetes version"),
+			defect: LacksAPI,
 		}, true
 	}
 	return fault{}, false
@@ -127,7 +129,7 @@ func (x examined) exits() (fault, bool) {
 	if x.Pod.State != operator.Crashing {
 		return fault{}, false
 	}
-	f := fault{cause: fmt.Sprintf("exited with code %d in container %s (%s)", k.Exit.Code, k.Name, checks.Count(k.Restarts, "restart")), repairs: x.rollBack()}
+	f := fault{cause: fmt.Sprintf("exited with code %d in container %s (%s)", k.Exit.Code, k.Name, checks.Count(k.Restarts, "restart")), defect: Exits}
 	if f.passing = k.Restarts < 2; !f.passing {
 		f.cause = fmt.Sprintf("keeps exiting with code %d in container %s (%s)", k.Exit.Code, k.Name, checks.Count(k.Restarts, "restart"))
 	}
@@ -136,7 +138,8 @@ func (x examined) exits() (fault, bool) {
 		f.quote, f.certain = quoteOf(e), !k.Running && e.Diagnosis != "" && e.Fatal
 	}
 	if throttled, ok := x.isThrottled(); ok && k.Exit.Code >= 128 {
-		f.cause, f.repairs = f.cause+" and "+throttled.cause, throttled.repairs
+		f.cause += " and " + throttled.cause
+		f.defect = throttled.defect
 	}
 	return f, true
 }
@@ -153,8 +156,8 @@ func (x examined) isThrottled() (fault, bool) {
 		return fault{}, false
 	}
 	return fault{
-		cause:   fmt.Sprintf("has been throttled by the %dm CPU limit of container %s in %s of its CPU periods", k.MilliCPU, k.Name, checks.Percent(share)),
-		repairs: x.raiseCPU(), passing: true,
+		cause:  fmt.Sprintf("has been throttled by the %dm CPU limit of container %s in %s of its CPU periods", k.MilliCPU, k.Name, checks.Percent(share)),
+		defect: Throttled, passing: true,
 	}, true
 }
 
@@ -185,7 +188,7 @@ func (x examined) isStuck() (fault, bool) {
 		}
 	}
 	if p.IsHolder && x.finding.Has(c.OthersRenewed) {
-		f.repairs = x.restart()
+		f.defect = Hangs
 	}
 	return f, true
 }
@@ -193,3 +196,9 @@ func (x examined) isStuck() (fault, bool) {
 func quoteOf(e *operator.Error) checks.Quote { return checks.Quote{Text: e.Text, Count: e.Count} }
 
 func isRead(d operator.Denial) bool { return d.Verb == "get" || d.Verb == "list" || d.Verb == "watch" }
+
+// resourceOf names a resource as kubectl does: "deployments.apps/status".
+func resourceOf(d operator.Denial) string {
+	resource, subresource, _ := strings.Cut(d.Resource, "/")
+	return strings.TrimSuffix(strings.TrimSuffix(resource+"."+d.Group, ".")+"/"+subresource, "/")
+}

@@ -17,9 +17,13 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
-// Follow rewrites the findings whose controller was examined. If its workload has a fault, the workload becomes the subject, and its
-// repair the first step. Otherwise the finding says what was seen of it. A finding keeps its check and its target.
-func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem, all operator.Examined) []checks.Finding {
+// Follow rewrites the findings whose controller was examined. If its workload has a fault, the workload becomes the subject.
+// Otherwise the finding says what was seen of it. A finding keeps its check and its target.
+// Follow also returns the controllers of the findings that it has rewritten.
+func Follow(
+	s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem, all operator.Examined,
+) ([]checks.Finding, []Controller) {
+	var controllers []Controller
 	findings = slices.Clone(findings)
 	for _, t := range trails(s, findings, problems) {
 		seen, ok := all.ByLead[t.lead.ID()]
@@ -32,13 +36,17 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 		case found && x.explains(cause):
 			x.blame(f, cause)
 			adoptWorkload(findings, f, x.Workload.Ref)
+			controllers = append(controllers, x.as(x.roleAsCause(), cause))
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
 			x.describe(f, cause)
+			controllers = append(controllers, x.as(Unexplained, fault{}))
 		case t.duty.holdsLease():
-			x.mentionError(f)
+			if x.mentionError(f) {
+				controllers = append(controllers, x.as(LogsErrors, fault{}))
+			}
 		}
 	}
-	return findings
+	return findings, controllers
 }
 
 // explains reports whether a fault accounts for the finding. Advice becomes a warning only for a fault that will not pass by itself.
@@ -58,17 +66,13 @@ func (x examined) explains(f fault) bool {
 // blame makes the workload the subject of a finding.
 func (x examined) blame(f *checks.Finding, cause fault) {
 	before, w := f.Described(), x.Workload
-	isGuess := w.Guessed || x.duty == finalizing
+	isGuess := x.isGuess()
 	says := c.Suggests
 	if cause.certain && !isGuess {
 		says = c.NamesCause
 	}
-	if isGuess {
-		cause.repairs = x.ifItIsTheController(cause.repairs)
-	}
 	if x.duty == finalizing { // the deletion remains the subject, as the controller may be another
 		f.Revise().Note(checks.NoteReason, "the finalizer's name points to %s, which %s", w.Ref, cause.cause).Quote(x.attributed(cause.quote))
-		f.Remedies = slices.Concat(cause.repairs, x.looks(), f.Remedies)
 		return
 	}
 	revise.Promote(f, "the controller's workload has a fault")
@@ -103,7 +107,6 @@ func (x examined) blame(f *checks.Finding, cause fault) {
 		v.Observes(cause.kind).WithEffect("the controller renews its Lease, but cannot reconcile what needs that API")
 	}
 	f.Observation.State = c.Present
-	x.advise(f, cause.repairs)
 }
 
 // consequence restates the finding as a clause that can follow the fault.
@@ -124,28 +127,6 @@ func (x examined) consequence() string {
 	return fmt.Sprintf("calls to %s fail", of)
 }
 
-// advise puts the workload's steps first. A webhook keeps its own, because it may have to be bypassed.
-func (x examined) advise(f *checks.Finding, repairs []checks.Remedy) {
-	if x.duty != serving || f.Observation.Kind == c.APIServiceDown {
-		f.Remedies, f.OwnRemediesOnly = slices.Concat(repairs, x.looks()), true
-		return
-	}
-	own := slices.Clone(f.Remedies)
-	if i := slices.IndexFunc(own, func(r checks.Remedy) bool { return r.Then }); f.Has(c.BlocksOwnBackend) && i >= 0 {
-		if len(repairs) > 0 { // the API server would reject the new pods until the webhook is bypassed
-			repair := repairs[0]
-			repair.Then = true
-			own = slices.Insert(own, i, repair)
-		}
-		f.Remedies = slices.Concat(x.looks(), own)
-		return
-	}
-	if len(repairs) > 0 {
-		own = slices.DeleteFunc(own, func(r checks.Remedy) bool { return r.Command == "" && r.Action == nil && !r.Then })
-	}
-	f.Remedies = slices.Concat(repairs, x.looks(), own)
-}
-
 // describe adds what was seen of a workload that does not explain the finding. The fault may be zero.
 func (x examined) describe(f *checks.Finding, cause fault) {
 	v := f.Revise().Note(checks.NoteReason, "the backend is %s, which %s", x.Workload.Ref, x.state())
@@ -154,19 +135,17 @@ func (x examined) describe(f *checks.Finding, cause fault) {
 		cause.quote = quoteOf(e)
 	}
 	v.Quote(x.attributed(cause.quote))
-	if f.Observation.Kind != c.WebhookBackendMissing {
-		f.Remedies = slices.Concat(x.looks(), f.Remedies)
-	}
 }
 
-// mentionError turns the finding about a renewed Lease into advice if its holder keeps logging an error. Many working controllers do.
-func (x examined) mentionError(f *checks.Finding) {
+// mentionError turns the finding about a renewed Lease into advice if its holder keeps logging an error.
+// Many working controllers do. It reports whether it has changed the finding.
+func (x examined) mentionError(f *checks.Finding) bool {
 	e := cmp.Or(
 		x.Log.Find(func(e operator.Error) bool { return persists(e) && e.Diagnosis != "" }),
 		x.Log.Find(persists),
 	)
 	if e == nil || !x.Pod.IsHolder {
-		return
+		return false
 	}
 	revise.Grade(f, checks.Info, "the controller keeps logging an error")
 	cause := "renews its Lease, but keeps logging an error"
@@ -174,7 +153,7 @@ func (x examined) mentionError(f *checks.Finding) {
 		cause = phrase.Explain(cause, e.Diagnosis)
 	}
 	f.Revise().WithDescription(checks.Description{Subject: x.Workload.Ref, Predicate: true, Cause: cause}).Quote(quoteOf(e)).Flag(c.Notable)
-	f.Remedies, f.OwnRemediesOnly = x.looks(), true
+	return true
 }
 
 func (x examined) attributed(q checks.Quote) checks.Quote {

@@ -68,11 +68,8 @@ type reason struct {
 	addOn string // its title; empty if the log is that of what fails
 }
 
-// nodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
-var nodeDNS = checks.Remedy{
-	Title: "set dnsPolicy to Default in the add-on's pod template, so that the add-on uses the node's resolver", Risk: checks.Disruptive,
-	If: "CoreDNS is among the Pending pods, and the name that does not resolve is outside the cluster",
-}
+// NeedsClusterDNS marks the DNS error of an add-on whose taint may keep CoreDNS from starting.
+const NeedsClusterDNS c.Flag = "needs-cluster-dns"
 
 // Explain adds its owner's last error to the root of each problem. If a finding reports that error, it becomes the root's cause instead.
 func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.Log) []checks.Finding {
@@ -92,7 +89,7 @@ func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.
 			if r.addOn != "" && len(findings[j].Values(diagnose.GivesReason)) == 0 {
 				findings[j].Revise().WithCause("%s fails: %s", r.addOn, findings[j].Cause)
 				if o := findings[j].Observation; len(root.Values(c.Taint)) > 0 && cmp.Or(o.Blames, o.Kind) == c.DNSFailing {
-					findings[j].Remedies = append(slices.Clip(findings[j].Remedies), nodeDNS)
+					findings[j].Marks = append(slices.Clip(findings[j].Marks), string(NeedsClusterDNS))
 				}
 			}
 			mark(&findings[j], diagnose.GivesReason, at)

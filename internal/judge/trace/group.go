@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -37,7 +38,7 @@ func (t *Tracer) Advise(g pending.Group) pending.Group {
 // undoTaint puts the removal of a new taint before the group's other changes.
 func undoTaint(g pending.Group) []pending.Change {
 	for _, o := range g.Origins {
-		if o.Field != taintsField || o.Action != origin.Written || !o.IsJustBefore(o.FirstSymptom) {
+		if o.Field != taintsField || o.Action != origin.Written || !drift.JustBefore.Precedes(o.Time, o.FirstSymptom) {
 			continue
 		}
 		removes := func(c pending.Change) bool {

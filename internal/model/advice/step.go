@@ -60,6 +60,8 @@ type Step struct {
 	Source string
 	// Flagged says that its remedy asks for a decision without giving a reason.
 	Flagged bool
+	// Grounds say why the planner has proposed it.
+	Grounds Grounds
 }
 
 // A Place is where a step acts. The zero value is the cluster, from where ktriage ran.
@@ -76,6 +78,11 @@ type Place struct {
 type Precondition struct {
 	Clause string
 	Unless bool
+}
+
+// IsSameAs reports whether two steps do the same on the same nodes.
+func (s Step) IsSameAs(other Step) bool {
+	return s.What == other.What && s.Line.Text == other.Line.Text && slices.Equal(s.Place.Nodes, other.Place.Nodes)
 }
 
 // OnNode reports whether the step is typed on a node.

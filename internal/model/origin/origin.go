@@ -63,15 +63,6 @@ func (o Origin) Dated(symptom, now time.Time) Origin {
 	return o
 }
 
-// triggerWithin is how long before a symptom a change counts as its trigger (heuristic).
-const triggerWithin = 10 * time.Minute
-
-// IsJustBefore reports whether the change came shortly enough before a symptom to have triggered it.
-func (o Origin) IsJustBefore(symptom time.Time) bool {
-	lead := symptom.Sub(o.Time)
-	return !symptom.IsZero() && lead >= 0 && lead <= triggerWithin
-}
-
 func (o Origin) sentence(now time.Time) string {
 	subject := strings.TrimSpace(o.object() + " " + o.Effect)
 	again := subject

@@ -1,4 +1,4 @@
-package situation
+package advise
 
 import (
 	"testing"
@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -56,7 +57,10 @@ func TestALinkedSettingIsRevertedFirst(t *testing.T) {
 		}
 		own := advice.Step{What: "own", Role: checks.Repair}
 		own.Line.Text = tt.command
-		steps, named := Run{Snapshot: snapshot, Findings: tt.changes}.Of(root).WithSettingReverted([]advice.Step{own}, problem)
+		run := Run{Snapshot: snapshot, Findings: tt.changes, Drifts: judge.DriftsIn(tt.changes)}
+		r := newRanking([]advice.Step{own}, nil)
+		named := newPlanner(run, problem).proposeLinkedChange(r)
+		steps := r.steps
 		if got := steps[0].What; got != tt.want || len(named) != len(steps)-1 {
 			t.Errorf("%s: got %q first, and %d changes for %d steps; want %q", name, got, len(named), len(steps), tt.want)
 		}

@@ -1,4 +1,4 @@
-package situation
+package advise
 
 import (
 	"strings"
@@ -28,16 +28,20 @@ func TestNoRepairPicksOneOfTwoEqualSuspects(t *testing.T) {
 		step.Place.SSHFlag = "--ssh=cp-1"
 		return []advice.Step{step}
 	}
-	x := Run{Snapshot: snapshot}.Of(p.Root)
+	withoutGuess := func(steps []advice.Step) []advice.Step {
+		r := newRanking(steps, nil)
+		newPlanner(Run{Snapshot: snapshot}, p).rejectGuess(r)
+		return r.steps
+	}
 
-	got := x.WithoutGuess(reverting("--runtime-config=a"), p)
+	got := withoutGuess(reverting("--runtime-config=a"))
 	if len(got) != 1 || got[0].Role != checks.Inspect || got[0].Line.Text != "ktriage fix revert --ssh=cp-1" {
 		t.Fatalf("got %+v, want only the list of changes", got)
 	}
 	if !strings.Contains(got[0].What, "--runtime-config and --feature-gates") {
 		t.Errorf("got %q, want both settings", got[0].What)
 	}
-	if got := x.WithoutGuess(reverting("--runtime-config=a", "--feature-gates=b"), p); !advice.StartsWithCommand(got) {
+	if got := withoutGuess(reverting("--runtime-config=a", "--feature-gates=b")); !advice.StartsWithCommand(got) {
 		t.Errorf("got %+v, want the repair that covers both", got)
 	}
 }

@@ -1,4 +1,4 @@
-package situation
+package advise
 
 import (
 	"strings"
@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -65,7 +66,7 @@ func TestOnlyTheDifferenceWithEvidenceIsReverted(t *testing.T) {
 		changed := findingAbout(validating, checks.Info, condition.ConfigChanged, tt.reverts...)
 		failure := findingAbout(validating, checks.Critical, tt.failure)
 		failure.Quotes = []checks.Quote{{Text: tt.message}}
-		steps, _ := emptyRun(t, changed, failure).Of(changed).Steps(changed.Remedies)
+		steps := emptyRun(t, changed, failure).StepsFor(changed, changed.Remedies)
 		if len(steps) != 1 || !strings.Contains(steps[0].Line.Text, tt.want) {
 			t.Errorf("%s: got %+v, want only %s", tt.name, steps, tt.want)
 			continue
@@ -87,10 +88,14 @@ func TestTheRepairIsOfTheWebhookThatTheCauseNames(t *testing.T) {
 	for _, kind := range []string{validating, mutating} {
 		origins = append(origins, origin.Origin{Kind: kind, Name: "a", Action: origin.Created, Time: run.Snapshot.At})
 	}
-	x := run.Of(hangs)
-	own, _ := x.Steps(hangs.Remedies)
+	run.Origins = map[diagnose.Hop][]origin.Origin{{}: origins}
+	outage := diagnose.Symptom{Finding: checks.Finding{Status: checks.Critical}}
+	p := newPlanner(run, diagnose.Problem{Root: hangs, Symptoms: []diagnose.Symptom{outage}})
+	own := run.StepsFor(hangs, hangs.Remedies)
 	for _, steps := range [][]advice.Step{own, nil} {
-		got := x.WithObjectReverted(steps, origins, checks.Critical)[0].Line.Text
+		r := newRanking(steps, nil)
+		p.proposeObjectRevert(r)
+		got := r.steps[0].Line.Text
 		if !strings.Contains(got, "mutatingwebhookconfiguration/a --set") {
 			t.Errorf("with %d steps: got %q, want the shorter timeout", len(steps), got)
 		}

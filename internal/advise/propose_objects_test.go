@@ -1,4 +1,4 @@
-package situation
+package advise
 
 import (
 	"strings"
@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
@@ -40,16 +41,19 @@ func TestARecentChangeIsTakenBackFirst(t *testing.T) {
 		{policyBinding, origin.Created, time.Minute, remove, "deployment", `validationActions=["Warn","Audit"]'`},
 		{"FlowSchema", origin.Created, time.Minute, remove, "deployment", "other"},
 	} {
-		x := Situation{Run: Run{Snapshot: snapshot}}
-		x.Finding.Observation.Kind = condition.PodsRejected
+		changed := origin.Origin{Kind: tt.kind, Name: "a", Action: tt.action, Time: now.Add(-tt.age)}
+		run := Run{Snapshot: snapshot, Origins: map[diagnose.Hop][]origin.Origin{{}: {changed}}}
+		root := checks.Finding{Status: checks.Critical}
+		root.Observation.Kind = condition.PodsRejected
 		if tt.recorded.Op != "" {
 			o := &edit.Object{Resource: strings.ToLower(tt.kind), Name: "a", Changes: []edit.Change{tt.recorded}, Revert: &edit.Revert{Source: healthy.Source}}
-			x.Findings = []checks.Finding{{Remedies: []checks.Remedy{{Title: "revert", Action: o, Risk: checks.Disruptive}}}}
+			run.Findings = []checks.Finding{{Remedies: []checks.Remedy{{Title: "revert", Action: o, Risk: checks.Disruptive}}}}
 		}
 		other := advice.Step{Role: checks.Repair, Action: &edit.Object{Resource: tt.repaired}}
 		other.Line.Text, other.Line.Editor = "other", tt.repaired == ""
-		steps := x.WithObjectReverted([]advice.Step{other}, []origin.Origin{{Kind: tt.kind, Name: "a", Action: tt.action, Time: now.Add(-tt.age)}}, checks.Critical)
-		if got := steps[0].Line.Text; !strings.HasSuffix(got, tt.want) {
+		r := newRanking([]advice.Step{other}, nil)
+		newPlanner(run, diagnose.Problem{Root: root}).proposeObjectRevert(r)
+		if got := r.steps[0].Line.Text; !strings.HasSuffix(got, tt.want) {
 			t.Errorf("%+v: got %q", tt, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package annotate
+package link
 
 import (
 	"testing"
@@ -7,6 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
+	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -34,7 +36,8 @@ func TestAnEditIsUndoneFirstOnlyIfItsServiceHasFailedSince(t *testing.T) {
 		"another node":    {exit(c.Scheduler, "cp-2", time.Second), false},
 		"another program": {exit(c.Etcd, "cp-1", time.Second), false},
 	} {
-		if got := brokeService(edit, tt.exit); got != tt.want {
+		l := Of(RevertServiceEdit, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: tt.exit}, now)
+		if got := l.Exists(); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}

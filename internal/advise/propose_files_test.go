@@ -1,4 +1,4 @@
-package situation
+package advise
 
 import (
 	"slices"
@@ -11,20 +11,22 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
 )
 
-func TestAMissingCNIFileExplainsANodeWithoutANetwork(t *testing.T) {
-	file := filecopy.Change{Node: "cp-1", Version: host.Version{Role: host.Runtime, Type: host.NetworkFile, Missing: true}}
-	root := checks.Finding(*new(checks.Verdict).Observes(condition.NodeNotReady).On(condition.Kubelet, "cp-1"))
-	for cause, want := range map[condition.Kind]bool{condition.CNINotReady: true, condition.RuntimeDown: false} {
-		if got := stopsReader(file, diagnose.Problem{Root: root, Condition: cause}); got != want {
-			t.Errorf("%s: got %t", cause, got)
-		}
+// withFilesRestored returns the steps of a problem that has one of its own, in a run with some changed files.
+func withFilesRestored(s *collectors.Snapshot, p diagnose.Problem, own advice.Step, files ...filecopy.Change) []advice.Step {
+	run := Run{Snapshot: s}
+	for _, f := range files {
+		run.Drifts = append(run.Drifts, drift.OfFile(f))
 	}
+	r := newRanking([]advice.Step{own}, nil)
+	newPlanner(run, p).proposeLinkedChange(r)
+	return r.steps
 }
 
 func TestALinkedFileIsRestoredFirst(t *testing.T) {
@@ -57,7 +59,7 @@ func TestALinkedFileIsRestoredFirst(t *testing.T) {
 		problem := diagnose.Problem{Root: checks.Finding(*v), Condition: condition.RuntimeDown, Confidence: diagnose.Likely}
 		own := advice.Step{What: "own", Role: checks.Repair}
 		own.Line.Text = tt.command
-		steps, _ := Run{Snapshot: snapshot, ChangedFiles: tt.files}.Of(problem.Root).WithSettingReverted([]advice.Step{own}, problem)
+		steps := withFilesRestored(snapshot, problem, own, tt.files...)
 		if first := steps[0]; !slices.Equal(first.Place.Nodes, tt.want) || strings.HasPrefix(first.What, "restore the faulty lines of "+file) != (tt.want != nil) {
 			t.Errorf("%s: got %q on %v first, want a restore on %v", name, first.What, first.Place.Nodes, tt.want)
 		}
@@ -75,7 +77,7 @@ func TestAnOutdatedCopyIsNamedButNotRestored(t *testing.T) {
 	problem := diagnose.Problem{Root: checks.Finding(*v), Condition: condition.ProcessDown}
 	restart := advice.Step{Role: checks.Repair}
 	restart.Line.Text = "systemctl restart kubelet"
-	steps, _ := Run{Snapshot: snapshot, ChangedFiles: []filecopy.Change{lost}}.Of(problem.Root).WithSettingReverted([]advice.Step{restart}, problem)
+	steps := withFilesRestored(snapshot, problem, restart, lost)
 	const want = "write /config.yaml again by hand; its latest copy, /config.yaml.bak, may lack a later change, because its program was restarted at 2026-03-01 12:00:00 UTC"
 	if got := steps[0]; got.What != want || got.CanBePasted() {
 		t.Errorf("got %q with the command %q", got.What, got.Line.Text)

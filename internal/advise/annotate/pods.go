@@ -1,0 +1,76 @@
+package annotate
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/trace"
+	"github.com/ktriage/ktriage/internal/scheduling/pending"
+)
+
+// WithPodSteps gives the findings about Pending and rejected pods the steps that ktriage pending has for those pods.
+func WithPodSteps(r judge.Result, t *trace.Tracer) judge.Result {
+	r.Findings = slices.Clone(r.Findings)
+	for i := range r.Findings {
+		addStepsForRejectedPods(&r.Findings[i], r.Pending, t)
+	}
+	for _, p := range r.Diagnosis.Problems {
+		if root := r.IndexOf(p.Root); root >= 0 {
+			setStepsForExamplePod(&r.Findings[root], p, r.Pending, t)
+		}
+	}
+	return r
+}
+
+func addStepsForRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tracer) {
+	if f.Observation.Kind != condition.PodsRejected || !f.Status.Bad() {
+		return
+	}
+	group, found := table.Rejected(f.Target.Name)
+	if !found {
+		return
+	}
+	if repairs := slices.DeleteFunc(redact.Value(t.Advise(group).Admit()), isRedacted); len(repairs) > 0 {
+		// The check's own steps only look for what these repair.
+		setRemedies(f, f.Remedies, repairs)
+	}
+}
+
+func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pending.Table, t *trace.Tracer) {
+	findings := p.Findings()
+	i := slices.IndexFunc(findings, func(f checks.Finding) bool { return lendsSteps(f, p.Root) })
+	if i < 0 {
+		return
+	}
+	group, found := table.Advise(findings[i].Values(pending.ExamplePod)[0])
+	if !found {
+		return
+	}
+	steps := redact.Value(t.Advise(group).Steps())
+	if len(steps) > 0 && !slices.ContainsFunc(steps, isRedacted) {
+		setRemedies(root, steps)
+	}
+}
+
+// isRedacted reports whether a remedy would write a stand-in to the cluster.
+func isRedacted(r checks.Remedy) bool {
+	return redact.HasStandIn(r.Command) || (r.Action != nil && slices.ContainsFunc(r.Action.Args(), redact.HasStandIn))
+}
+
+// lendsSteps reports whether the steps for f's example pod repair the root of its problem.
+func lendsSteps(f, root checks.Finding) bool {
+	example := f.Values(pending.ExamplePod)
+	switch kind := root.Observation.Kind; {
+	case len(example) == 0:
+		return false
+	case kind == condition.ObjectMissing, kind == condition.ImageUnavailable: // an Event of that pod
+		return root.Target.Name == example[0]
+	case kind == condition.ClaimPending, kind == condition.StorageClassMissing:
+		return !root.Observation.Logged // the catalogue's fix is the more exact
+	}
+	return f.Check == root.Check && f.Target.Is(root.Target)
+}

@@ -1,0 +1,78 @@
+package advise
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/advice"
+)
+
+const policyBinding = "ValidatingAdmissionPolicyBinding"
+
+// proposeBypass proposes an edit that keeps a policy binding or a webhook configuration which the best
+// repair would delete.
+func (p planner) proposeBypass(r *ranking) {
+	best, _ := r.bestRepair()
+	object, deletes := deletedObject(best)
+	if !deletes {
+		return
+	}
+	remedy, found := p.bypassOf(object)
+	if !found {
+		return
+	}
+	if step, applies := p.subject.Step(remedy); applies {
+		evidence := "it lets requests pass " + object.Name + " without deleting it"
+		r.promote(advice.Grounds{Basis: advice.Bypass, Evidence: evidence}, step)
+	}
+}
+
+// deletedObject returns the edit of a step that deletes an API object.
+func deletedObject(s advice.Step) (*edit.Object, bool) {
+	o, isObject := s.Action.(*edit.Object)
+	return o, isObject && slices.Contains(o.Changes, edit.Change{Op: edit.Delete})
+}
+
+// bypassOf returns the edit that lets requests pass an object.
+// For a webhook, that is the edit which a check offers if its calls fail or hang.
+// Neither failurePolicy nor a timeout helps with a webhook that denies a request.
+func (p planner) bypassOf(o *edit.Object) (checks.Remedy, bool) {
+	if o.Resource == strings.ToLower(policyBinding) {
+		return onlyWarn(o), true
+	}
+	for _, f := range p.run.Findings {
+		for _, remedy := range f.Remedies {
+			other, isObject := remedy.Action.(*edit.Object)
+			isSameObject := isObject && strings.EqualFold(other.Resource, o.Resource) && other.Name == o.Name
+			if isSameObject && f.Status.Bad() && slices.ContainsFunc(other.Changes, bypassesWebhook) {
+				return remedy, true
+			}
+		}
+	}
+	return checks.Remedy{}, false
+}
+
+func bypassesWebhook(c edit.Change) bool {
+	failsOpen := strings.HasSuffix(c.Name, ".failurePolicy") && c.Value == "Ignore"
+	return failsOpen || strings.HasSuffix(c.Name, ".timeoutSeconds")
+}
+
+func onlyWarn(binding *edit.Object) checks.Remedy {
+	return checks.Remedy{
+		Title: "make the binding " + binding.Name + " only warn",
+		Action: &edit.Object{
+			Resource: binding.Resource,
+			Name:     binding.Name,
+			Owner:    binding.Owner,
+			Changes:  []edit.Change{{Op: edit.Set, Name: "spec.validationActions", Value: `["Warn","Audit"]`}},
+		},
+		Risk: checks.Disruptive,
+		Cost: effect.Cost{
+			Undo:    effect.Journal,
+			GivesUp: "the policy's protection, until you correct the policy and undo this",
+		},
+	}
+}

@@ -1,0 +1,130 @@
+package advise
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/link"
+	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
+)
+
+// mostNamed is how many differences a step names.
+const mostNamed = 6
+
+// rejectUnprovenReverts rejects the reverts of an API object that no evidence ties to a failure.
+// They may take back a deliberate change.
+// If that leaves no revert, a remedy that names the differences takes their place.
+func (ps *proposals) rejectUnprovenReverts(x situation.Situation) {
+	remedies := ps.remedies()
+	isUnproven := func(r checks.Remedy) bool {
+		o := link.ObjectRevertOf(r)
+		return o != nil && !link.IsProvenRevert(o, remedies, x.Findings)
+	}
+	first := slices.IndexFunc(remedies, isUnproven)
+	if first < 0 {
+		return
+	}
+	grounds := ps.kept[first].Grounds
+	ps.reject("nothing ties the failure to that change, which may be deliberate", isUnproven)
+	if slices.ContainsFunc(ps.remedies(), func(r checks.Remedy) bool { return link.ObjectRevertOf(r) != nil }) {
+		return
+	}
+	grounds.Evidence = "the object has changed, and no evidence says which change is the mistake"
+	examine := examineDifferences(x, link.ObjectRevertOf(remedies[first]))
+	ps.kept = slices.Insert(ps.kept, first, advice.Proposal{Remedy: examine, Grounds: grounds})
+}
+
+// examineDifferences returns the remedy for an object in which nothing says which difference is the mistake.
+func examineDifferences(x situation.Situation, o *edit.Object) checks.Remedy {
+	var names []string
+	for _, f := range slices.Concat([]checks.Finding{x.Finding}, x.Findings) {
+		if f.Check != x.Finding.Check {
+			continue
+		}
+		for _, revert := range link.RevertsOfSameObject(o, f.Remedies) {
+			if c := revert.Revert.Candidate; c != nil && !slices.Contains(names, c.Summary) {
+				names = append(names, c.Summary)
+			}
+		}
+	}
+	r := checks.Remedy{
+		Title: "examine the changes to " + checks.List(names, mostNamed) + ", and take back only what is a mistake; " +
+			"nothing ties the failure to one of them, and ktriage fix revert lists each",
+		Command: "kubectl edit " + o.Resource + " " + command.Quote(o.Name),
+		Risk:    checks.Disruptive,
+	}
+	if o.Namespace != "" {
+		r.Command += " -n " + command.Quote(o.Namespace)
+	}
+	return r
+}
+
+// rejectGuess rejects the repairs if the cause is one of several changes to a file, and nothing says which.
+// It proposes to list those changes instead. The best repair stands if it takes them all back as one mistake.
+func (p planner) rejectGuess(r *ranking) {
+	best, _ := r.bestRepair()
+	revert := edit.RevertOf(best.Action)
+	if len(p.problem.EqualSuspects) == 0 || !r.hasCommand() || revert == nil {
+		return
+	}
+	settings := []string{p.problem.Root.Change.Setting}
+	for _, f := range p.problem.EqualSuspects {
+		setting := f.Change.Setting
+		isTakenBack := func(found string) bool { return strings.HasPrefix(found, setting+"=") }
+		if !slices.ContainsFunc(revert.Found, isTakenBack) && !slices.Contains(settings, setting) {
+			settings = append(settings, setting)
+		}
+	}
+	if len(settings) == 1 {
+		return
+	}
+	names := checks.List(settings, mostNamed)
+	r.reject("there is as much evidence against each of "+names, isRepair)
+	list := checks.Remedy{
+		Title: "choose the change to take back, because nothing shows which is the mistake: " + names +
+			"; this lists a command for each",
+		Command: "ktriage fix revert",
+		Risk:    checks.ReadOnly,
+	}
+	if best.Place.SSHFlag != "" {
+		list.Command += " " + best.Place.SSHFlag
+	}
+	if step, applies := p.subject.Step(list); applies {
+		r.propose(advice.Grounds{Basis: advice.SeveralChanges}, step)
+	}
+}
+
+// rejectDangerous rejects the dangerous steps with their further parts, unless the cause is confirmed and present.
+// If it rejects any, it returns the clause with which the report says so.
+func (p planner) rejectDangerous(r *ranking) (withheld string) {
+	isConfirmed := p.problem.Confidence == diagnose.Confirmed
+	isPresent := p.problem.Course().Phase != condition.PhaseRecurring && !p.problem.Root.Observation.Ended()
+	if isConfirmed && isPresent {
+		return ""
+	}
+	reason := "it is dangerous, and the cause is not confirmed"
+	until := "until the cause is confirmed"
+	if isConfirmed {
+		reason = "it is dangerous, and the cause may not be present now"
+		until = "because the cause may not be present now"
+	}
+	isPartOfDangerous := false
+	hasRejected := r.reject(reason, func(s advice.Step) bool {
+		deletesFoundObjects := !isConfirmed && s.Line.Effect == effect.DeleteObjects // the run itself found them
+		isDangerous := s.Risk == checks.Dangerous && !deletesFoundObjects
+		isPartOfDangerous = isDangerous || (isPartOfDangerous && s.Then)
+		return isPartOfDangerous
+	})
+	if !hasRejected {
+		return ""
+	}
+	return fmt.Sprintf("dangerous steps are withheld %s (ktriage explain %s has them)", until, p.subject.Finding.Check)
+}

@@ -1,0 +1,71 @@
+package drift
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+// A Comparison is what comparing the programs on the nodes has shown about one setting.
+type Comparison struct {
+	Change sibling.Change
+	// All are the changes that the same comparison found. Some may have to be taken back together with this one.
+	All []sibling.Change
+}
+
+// OfFinding returns the drift that a finding reports, if any. programs and node are those that the finding is about.
+func OfFinding(f checks.Finding, programs []condition.Program, node string) (Drift, bool) {
+	s, isLoaded := setup.SuspectOf(f)
+	isPending := f.Change != nil && f.Has(setup.Unloaded) && !isLoaded
+	if isPending {
+		s = setup.Suspect(*f.Change)
+	} else if !isLoaded {
+		return Drift{}, false
+	}
+	nodes := f.Values(condition.Node)
+	if node != "" && !slices.Contains(nodes, node) {
+		nodes = append([]string{node}, nodes...)
+	}
+	return Drift{
+		Kind:      Setting,
+		Address:   Address{Programs: programs, Nodes: nodes, Object: s.Object, File: s.File, Setting: s.Setting},
+		Good:      valueOf(s.Old, s.Edit == setup.Added),
+		Present:   valueOf(s.New, s.Edit == setup.Removed),
+		Source:    sourceOf(s),
+		Edit:      s.Edit,
+		Changed:   !s.Original,
+		At:        s.At,
+		IsPending: isPending,
+		Finding:   &f,
+		suspect:   s,
+	}, true
+}
+
+// sourceOf returns the source of a good value that a check has found. A check compares with the record or the defaults.
+func sourceOf(s setup.Suspect) baseline.Source {
+	switch {
+	case s.Recalled || !s.Healthy.IsZero():
+		return baseline.Record
+	case s.Edit == setup.Touched || s.Source == "":
+		return baseline.None
+	}
+	return baseline.UpstreamDefault
+}
+
+// WithComparison returns the drift with the comparison that has found it.
+func (d Drift) WithComparison(c Comparison) Drift {
+	d.Comparison = &c
+	d.Source = c.Change.Source
+	return d
+}
+
+// AsOrigin returns a Setting as the origin that a report names.
+func (d Drift) AsOrigin() origin.Origin {
+	sentence := d.Finding.Sentence()
+	return origin.Origin{Instance: d.Finding.Subject.String(), Field: d.Setting, Effect: sentence, Summary: sentence}
+}

@@ -1,0 +1,26 @@
+package link
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/topology"
+	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/sibling"
+)
+
+func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
+	now := time.Now()
+	plugins := sibling.Difference{Name: "--enable-admission-plugins", Value: "AlwaysPullImages", Changed: now}
+	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: plugins}, now)
+	for after, want := range map[time.Duration]bool{time.Minute: true, -time.Minute: false} {
+		pull := checks.Finding{Observation: c.Observation{Kind: c.ImageUnavailable, Course: c.Course{First: now.Add(after)}}}
+		l := Of(Mention, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: pull}, now)
+		if got := l.Exists(); got != want {
+			t.Errorf("a pull that fails %s after the change: got %t, want %t", after, got, want)
+		}
+	}
+}

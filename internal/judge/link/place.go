@@ -1,0 +1,81 @@
+package link
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/model/setup"
+)
+
+// These tests are about the node and the program that have the change.
+
+func rootHasNoNode(x pair) bool {
+	_, node := diagnose.Locate(x.problem.Root)
+	return node == ""
+}
+
+func isOnNodeOfRoot(x pair) bool {
+	_, node := diagnose.Locate(x.problem.Root)
+	return node != "" && x.drift.IsOn(node)
+}
+
+// rootIsOnItsNode also holds for a root that names no node.
+func rootIsOnItsNode(x pair) bool { return MayBeOnNodeOf(x.problem.Root, x.drift) }
+
+// MayBeOnNodeOf reports whether a finding is on a node of a drift, or names no node.
+func MayBeOnNodeOf(f checks.Finding, d drift.Drift) bool {
+	_, node := diagnose.Locate(f)
+	return node == "" || d.IsOn(node)
+}
+
+// isOfRootProgram reports whether the root is about one program, and that has the change.
+func isOfRootProgram(x pair) bool {
+	failing, _ := diagnose.Locate(x.problem.Root)
+	return len(failing) == 1 && slices.Contains(x.drift.Programs, failing[0])
+}
+
+// canActOnRoot reports whether the change can act on the root's node. An API server and an API object serve every node.
+func canActOnRoot(x pair) bool {
+	failing, _ := diagnose.Locate(x.problem.Root)
+	isOfAPIServer := slices.Contains(x.drift.Programs, condition.APIServer)
+	servesRoot := isOfAPIServer && !slices.Contains(failing, condition.APIServer)
+	return servesRoot || isOfObject(x) || rootIsOnItsNode(x)
+}
+
+func stopsReader(x pair) bool { return StopsReader(x.drift, x.problem) }
+
+// StopsReader reports whether a problem is what the loss of a whole file leads to: its program fails on that node.
+// The runtime keeps running without a CNI configuration, but pods do not start.
+func StopsReader(file drift.Drift, p diagnose.Problem) bool {
+	if !MayBeOnNodeOf(p.Root, file) {
+		return false
+	}
+	if file.Version.Type == host.NetworkFile {
+		return p.Condition == condition.CNINotReady || p.Condition == condition.CNIFailing
+	}
+	reader := file.Version.Role
+	programs, _ := diagnose.Locate(p.Root)
+	isOfReader := slices.Contains(programs, condition.Program(reader)) ||
+		slices.Contains(p.Root.Values(condition.Role), string(reader))
+	return isOfReader && p.Status() == checks.Critical
+}
+
+// isEditOfFailingService reports whether a file was edited that belongs to the systemd service which the root is about.
+func isEditOfFailingService(x pair) bool {
+	failing, _ := diagnose.Locate(x.problem.Root)
+	isOfService := x.drift.Edit == setup.Touched && len(x.drift.Finding.Values(impact.Unit)) > 0
+	return isOfService && slices.Equal(x.drift.Programs, failing) && isOnNodeOfRoot(x)
+}
+
+// rootNamesAnotherFile reports whether the root names a file, or another unit than the drift's.
+func rootNamesAnotherFile(x pair) bool {
+	root := x.problem.Root
+	units := x.drift.Finding.Values(impact.Unit)
+	isAnotherUnit := func(unit string) bool { return !slices.Contains(units, unit) }
+	return len(root.Values("file")) > 0 || slices.ContainsFunc(root.Values(impact.Unit), isAnotherUnit)
+}
