@@ -51,6 +51,11 @@
 // workload the pod template of an earlier revision, and change single settings of a file in a ConfigMap. It can also restart
 // the workload that reads the object. An undo restarts that workload again.
 //
+// # Edits of several objects
+//
+// ktriage fix rbac-defaults and ktriage fix nodes write several objects in one transaction, which one undo takes back.
+// If such an edit has many objects, its preview has one line for each object that it creates or deletes.
+//
 // # Undo
 //
 // An undo restores only the fields of the edit, and never one that somebody else has changed since. It deletes a

@@ -19,6 +19,8 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+	"github.com/ktriage/ktriage/internal/ui/term"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
@@ -187,9 +189,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 			return p, fmt.Errorf("%s: %w", e.Entry.Target, err)
 		}
 		p.Notes = append(p.Notes, warnings...)
-		name := strings.ToLower(meta(x.either()).GetKind()) + "/" + meta(x.either()).GetName()
-		before, after := hideSecrets(bare(now), next)
-		p.Diff += txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
+		p.Diff += e.diff(x, now, next)
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
 			p.Notes = append(p.Notes, w.disturbance(old))
@@ -207,7 +207,8 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		if !x.Restart && d == txn.Forward {
 			notes = append(notes, edit.OwnerOf(meta(now)).Note())
 		}
-		p.Notes = append(p.Notes, slices.DeleteFunc(notes, func(note string) bool { return note == "" })...)
+		isNeedless := func(note string) bool { return note == "" || slices.Contains(p.Notes, note) }
+		p.Notes = append(p.Notes, slices.DeleteFunc(notes, isNeedless)...)
 	}
 	notes, err := e.planExercises(ctx, d)
 	if err != nil {
@@ -221,6 +222,24 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
 	}
 	return p, e.update()
+}
+
+// mostShownWhole is how many objects an edit may have for its preview to show those that it creates or deletes in full.
+const mostShownWhole = 3
+
+// diff shows the change of one object.
+func (e *Edit) diff(x *object, now, next document) string {
+	m := meta(x.either())
+	name := strings.ToLower(m.GetKind()) + "/" + m.GetName()
+	if len(e.Objects) > mostShownWhole && (now == nil) != (next == nil) {
+		verb := "create"
+		if next == nil {
+			verb = "delete"
+		}
+		return term.Clean(verb+" "+name+phrase.Prefixed(" in namespace ", m.GetNamespace())) + "\n"
+	}
+	before, after := hideSecrets(bare(now), next)
+	return txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
 }
 
 // update writes the record to the journal entry.

@@ -124,7 +124,8 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case r.Method == http.MethodDelete && !dry:
 		delete(s.objects, at)
-	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings"}, path.Base(at)):
+	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings"}, path.Base(at)),
+		slices.Contains([]string{"clusterroles", "roles", "rolebindings"}, path.Base(at)):
 		var items []document
 		for key, o := range s.objects {
 			if path.Dir(key) == at || strings.Replace(path.Dir(key), "/namespaces/shop", "", 1) == at {
@@ -149,7 +150,11 @@ func (s *server) fix(object string, changes ...string) error {
 		}
 		o.Changes = append(o.Changes, c)
 	}
-	e, err := s.cluster.Plan(s.t.Context(), o)
+	return s.run(s.cluster.Plan(s.t.Context(), o))
+}
+
+// run applies the result of a planner.
+func (s *server) run(e *Edit, err error) error {
 	if err != nil {
 		return err
 	}

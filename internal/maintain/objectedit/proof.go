@@ -28,6 +28,9 @@ func (e *Edit) notExercised(p progress, seen signs) string {
 			return doubt
 		}
 	}
+	if x.Before == nil && len(e.Objects) > mostShownWhole {
+		return prefix + "these objects"
+	}
 	if x.Before == nil || x.After == nil || e.last().Restart {
 		return prefix + "this " + m.GetKind()
 	}

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -85,6 +83,5 @@ func (c *Cluster) planRestart(ctx context.Context, namespace, workload string) (
 		return nil, errors.New("it does not exist")
 	}
 	x.Before, x.uid = bare(now), meta(now).GetUID()
-	const annotation = `spec.template.metadata.annotations["kubectl.kubernetes.io/restartedAt"]`
-	return x, c.change(ctx, x, []edit.Change{{Op: edit.Set, Name: annotation, Value: strconv.Quote(time.Now().UTC().Format(time.RFC3339Nano))}}, false)
+	return x, c.change(ctx, x, []edit.Change{restartChange()}, false)
 }

@@ -147,7 +147,7 @@ func rbacPath(kind, namespace string) string {
 var labelled = lists("setup.labelled-rbac", "the roles and bindings with the label of the bootstrap policy, and kubeadm's", nil, func(s *collectors.Snapshot) (paths []string) {
 	policy, _ := Policy.One(s)
 	for _, d := range policy {
-		query := "?labelSelector=" + url.QueryEscape("kubernetes.io/bootstrapping=rbac-defaults")
+		query := "?labelSelector=" + url.QueryEscape(bootstrapLabel+"="+bootstrapValue)
 		if d.Kubeadm {
 			query = "?fieldSelector=" + url.QueryEscape("metadata.name="+d.Name)
 		}

@@ -38,7 +38,7 @@ func (d Default) Manifest() string {
 	const aggregateTo = "rbac.authorization.k8s.io/aggregate-to-"
 	meta, labels, fields := document{}, document{}, document{}
 	if !d.Kubeadm {
-		labels["kubernetes.io/bootstrapping"] = "rbac-defaults"
+		labels[bootstrapLabel] = bootstrapValue
 		meta["labels"], meta["annotations"] = labels, document{rbacv1.AutoUpdateAnnotationKey: "true"}
 	}
 	if d.Binding() {

@@ -24,6 +24,12 @@ var (
 	kubeadmTable string
 )
 
+// The label of the roles and bindings that the API server creates.
+const (
+	bootstrapLabel = "kubernetes.io/bootstrapping"
+	bootstrapValue = "rbac-defaults"
+)
+
 // The minor versions in upstream.txt.
 const oldest, newest = 29, 37
 
@@ -35,6 +41,8 @@ type Default struct {
 	Gated    []rbacv1.PolicyRule // more rules, unless a feature gate is turned off
 	Role     objects.Ref         // of a binding; of a role, itself
 	Subjects []objects.Ref
+
+	presumed bool // the version is older than the table, and may not have it
 }
 
 // Binding reports whether it is one.
@@ -45,7 +53,11 @@ func (d Default) Binding() bool { return d.Role != d.Ref }
 func Upstream(minor int) []Default {
 	switch {
 	case minor < oldest:
-		return parse(upstreamTable, oldest, oldest+1)
+		policy := parse(upstreamTable, oldest, oldest+1)
+		for i := range policy {
+			policy[i].presumed = true
+		}
+		return policy
 	case minor > newest:
 		return parse(upstreamTable, newest-1, newest)
 	}

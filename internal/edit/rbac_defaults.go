@@ -1,0 +1,20 @@
+package edit
+
+import "strings"
+
+// RBACDefaults restores the roles and bindings that Kubernetes and kubeadm create.
+type RBACDefaults struct {
+	// Names selects the roles and bindings. Without any, the edit covers all that may be restored without being named.
+	Names []string
+	// Except names those to leave as they are.
+	Except []string
+}
+
+// Args returns the arguments of the command that makes the edit.
+func (r *RBACDefaults) Args() []string {
+	args := append([]string{"fix", "rbac-defaults"}, r.Names...)
+	if len(r.Except) > 0 {
+		args = append(args, "--except="+strings.Join(r.Except, ","))
+	}
+	return args
+}

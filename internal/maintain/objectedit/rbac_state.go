@@ -1,0 +1,118 @@
+package objectedit
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
+)
+
+// An rbacState is the default RBAC policy of a cluster, and the roles and bindings that it has.
+type rbacState struct {
+	policy []defaults.Default
+	have   defaults.Objects
+	served map[schema.GroupResource]bool
+}
+
+func (a api) readRBAC(ctx context.Context) (state rbacState, err error) {
+	policy, err := a.defaultPolicy(ctx)
+	if err != nil {
+		return state, err
+	}
+	if state.have, err = a.listRBAC(ctx, policy); err != nil {
+		return state, err
+	}
+	state.policy = state.have.WithGatedBindings(policy)
+	state.served, err = a.servedResources(ctx, policy)
+	return state, err
+}
+
+// defaultPolicy returns the roles and bindings that the cluster's version of Kubernetes creates, and those of kubeadm.
+func (a api) defaultPolicy(ctx context.Context) ([]defaults.Default, error) {
+	var version struct {
+		GitVersion string `json:"gitVersion"`
+	}
+	if err := a.read(ctx, "/version", &version); err != nil {
+		return nil, fmt.Errorf("read the API server's version: %w", err)
+	}
+	release, err := cluster.ParseRelease(version.GitVersion)
+	if err != nil {
+		return nil, fmt.Errorf("read the API server's version: %w", err)
+	}
+	const system = "/api/v1/namespaces/kube-system"
+	exists := func(path string) bool {
+		found, _ := a.get(ctx, system+path) // nothing is restored for an object that cannot be read
+		return found != nil
+	}
+	policy := defaults.Upstream(release.Minor)
+	if exists("/configmaps/kubeadm-config") {
+		hasAccount := func(name string) bool { return exists("/serviceaccounts/" + name) }
+		policy = append(policy, defaults.Kubeadm(release, hasAccount)...)
+	}
+	return policy, nil
+}
+
+// listRBAC reads every collection that holds a default, because another binding may have taken the place of one.
+func (a api) listRBAC(ctx context.Context, policy []defaults.Default) (defaults.Objects, error) {
+	var all []*objects.RBAC
+	listed := map[string]bool{}
+	for _, d := range policy {
+		path := rbacPath(d.Kind, d.Namespace)
+		if listed[path] {
+			continue
+		}
+		listed[path] = true
+		items, err := listAll[*objects.RBAC](ctx, a, path)
+		if err != nil {
+			return defaults.Objects{}, fmt.Errorf("list %ss: %w", d.Kind, err)
+		}
+		for _, item := range items {
+			item.Kind = d.Kind // the items of a list have none
+		}
+		all = append(all, items...)
+	}
+	return defaults.ObjectsOf(all), nil
+}
+
+// servedResources discovers the API groups that the gated rules of a policy refer to.
+func (a api) servedResources(ctx context.Context, policy []defaults.Default) (map[schema.GroupResource]bool, error) {
+	var groups []string
+	for _, d := range policy {
+		for _, rule := range d.Gated {
+			groups = append(groups, rule.APIGroups...)
+		}
+	}
+	served := map[schema.GroupResource]bool{}
+	isWanted := func(version schema.GroupVersion) bool { return slices.Contains(groups, version.Group) }
+	failed, err := a.discover(ctx, isWanted, func(r resource) bool {
+		served[schema.GroupResource{Group: r.version.Group, Resource: r.Name}] = true
+		return true
+	})
+	if err == nil && len(failed) > 0 {
+		err = fmt.Errorf("discovery failed for %s", strings.Join(failed, ", "))
+	}
+	return served, err
+}
+
+// servedRules drops the rules for resources that the API server does not serve, as their feature gates are off.
+func (s rbacState) servedRules(gated []rbacv1.PolicyRule) []rbacv1.PolicyRule {
+	return slices.DeleteFunc(slices.Clone(gated), func(rule rbacv1.PolicyRule) bool {
+		name, _, _ := strings.Cut(rule.Resources[0], "/")
+		return !s.served[schema.GroupResource{Group: rule.APIGroups[0], Resource: name}]
+	})
+}
+
+// appended returns the change that adds an item to a list.
+func appended(list string, item any) edit.Change {
+	value, _ := json.Marshal(item) // an API type
+	return edit.Change{Op: edit.Append, Name: list, Value: string(value)}
+}
