@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
@@ -213,25 +214,21 @@ func lacksAccounts(r leases.Rights) bool {
 // restoreBindings returns the remedy for default identities that have lost their ClusterRoleBinding, as one has if most
 // of its permissions are gone. It grants only what a new cluster grants.
 func restoreBindings(r leases.Rights) []checks.Remedy {
-	var commands []string
-	restore := func(role, subject string) {
-		commands = append(commands, fmt.Sprintf("kubectl create clusterrolebinding %[1]s --clusterrole=%[1]s %s --dry-run=client -o yaml | "+
-			"kubectl auth reconcile -f -", role, subject))
-	}
+	var names []string
 	for _, account := range r.Barred {
-		restore("system:controller:"+account, "--serviceaccount=kube-system:"+account)
+		names = append(names, defaults.ControllerPrefix+account)
 	}
 	// Of a controller manager whose controllers have their own accounts, only these two come from its binding.
 	own := slices.Contains(r.Denied, "list pods") && slices.Contains(r.Denied, "create serviceaccounts/token")
 	if own || len(r.Barred) == 0 && 2*len(r.Denied) > r.Asked {
-		restore(r.User, "--user="+r.User)
+		names = append(names, r.User)
 	}
-	if len(commands) == 0 || r.Why != "" { // the role itself is missing
+	if len(names) == 0 || r.Why != "" { // the role itself is missing
 		return nil
 	}
 	return []checks.Remedy{{
-		Title: "restore the default ClusterRoleBinding", Command: strings.Join(commands, " && "), Risk: checks.Disruptive,
-		Cost: effect.Harmless, // an API server does the same at each start
+		Title: "restore the default ClusterRoleBinding", Action: &edit.RBACDefaults{Names: names}, Risk: checks.Disruptive,
+		Cost: effect.Cost{Confined: true, Undo: effect.Journal}, // an API server does the same at each start
 	}}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
@@ -89,7 +90,7 @@ func failedCreate(p *checks.Pass) {
 				v.Note(checks.NoteTime, "pod creation began to fail %s ago", checks.Span(x.Oldest))
 			}
 			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
-			rejectedBy(v, x.By).With(condition.Queue, "replicaset")
+			rejectedBy(v, x.By).With(condition.Queue, "replicaset").With(identity.Reason, string(x.By)+" "+x.Name)
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
@@ -113,7 +114,7 @@ func workloadFailedCreate(p *checks.Pass) {
 		v := p.Judge(collectors.Target{Component: collectors.Controllers, Name: g.Example}, s, "%s because %s", what, why).Quote(quote).
 			Saw(controllers.RefusedPods, "FailedCreate", g.Said, "", "").
 			Measure(condition.Pods, float64(g.Pods)).Measure(condition.Objects, float64(len(g.Workloads)+g.More)).Mark("by=" + string(g.By))
-		rejectedBy(v, g.By)
+		rejectedBy(v, g.By).With(identity.Reason, string(g.By)+" "+g.Refuser)
 		if i >= 0 {
 			v.About(subject.Object(g.Workloads[i].Kind, g.Example))
 		}

@@ -38,7 +38,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 	}
 	alarm := func(d *filling) { d.alarm = true }
 	const (
-		shrink = "ktriage fix etcd-compact --aggressive && ktriage fix etcd-defrag"
+		shrink = "ktriage fix etcd-compact --aggressive\nktriage fix etcd-defrag --rule 'free>=16*MiB'"
 		prune  = "kubectl -n shop get secrets -l owner=helm,status=superseded,name=web --chunk-size=20 -o name | xargs -r kubectl -n shop delete"
 	)
 	small := named("configmaps", "shop", "a-", 10, 50)

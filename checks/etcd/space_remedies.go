@@ -19,10 +19,10 @@ var (
 		Command: "{ktriage fix etcd-defrag}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-defrag", Cost: effect.Harmless,
 	}
-	// The file shrinks only after both. A compaction that keeps some history would keep what was just deleted.
-	reclaim = checks.Remedy{
-		Title:   "compact and defragment one member at a time",
-		Command: "{ktriage fix etcd-compact --aggressive} && {ktriage fix etcd-defrag}",
+	// A compaction that keeps some history would keep what was just deleted.
+	compactAll = checks.Remedy{
+		Title:   "compact etcd's history",
+		Command: "{ktriage fix etcd-compact --aggressive}",
 		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
 		Cost: effect.Cost{GivesUp: "all old revisions, so clients must list and watch again"},
 	}
@@ -50,42 +50,56 @@ func bySize(v *checks.Verdict, db etcd.Space) {
 // remedies returns the steps in the order in which they work. Under NOSPACE etcd rejects
 // puts but applies deletes, and the API server's delete is a transaction without a put.
 func (d filling) remedies() []checks.Remedy {
-	shrink, verify := reclaim, verifySpace
-	if d.alarm {
-		shrink = clearAlarm
-	} else if d.members > 0 && d.members < 3 {
-		shrink.Title += "; etcd is unavailable meanwhile"
-		shrink.Command = "{ktriage fix etcd-compact --aggressive} && {ktriage fix etcd-defrag --allow-single-member}"
-	}
+	shrink, verify := d.shrinking(), verifySpace
 	if !d.direct {
-		verify.Title, verify.Command = "check that the database has shrunk", "ktriage doctor"
-	}
-	if !d.direct && !d.alarm { // as on a managed cluster
-		shrink = checks.Remedy{
-			Title: "ask whoever runs etcd to compact and defragment it; managed clusters do that automatically", Risk: checks.Disruptive,
-		}
+		verify.Title = "check that the database has shrunk"
+		verify.Command = "ktriage doctor"
 	}
 	switch d.holder() {
 	case freePages:
 		if !d.alarm {
-			shrink = defragment
+			return []checks.Remedy{defragment, verify}
 		}
-		return []checks.Remedy{shrink, verify}
+		return append(shrink, verify)
 	case oldRevisions:
 		if d.compactionOff && !d.alarm {
-			return []checks.Remedy{enableCompaction, shrink, verify}
+			return slices.Concat([]checks.Remedy{enableCompaction}, shrink, []checks.Remedy{verify})
 		}
-		return slices.Concat([]checks.Remedy{shrink}, d.endHistory(), []checks.Remedy{verify})
+		return slices.Concat(shrink, d.endHistory(), []checks.Remedy{verify})
 	}
 	// Writes come first, and the next run says what to delete.
 	switch {
 	case d.alarm && d.Quota <= 0: // the recipe finds out whether there is room
-		return []checks.Remedy{shrink, d.deletion(), verify}
+		return append(shrink, d.deletion(), verify)
 	case d.alarm && float64(d.InUse-d.history()) < disarmable*float64(d.Quota):
-		return []checks.Remedy{shrink, verify}
+		return append(shrink, verify)
 	}
-	shrink.Then = true // a deletion alone frees nothing
-	return []checks.Remedy{d.deletion(), shrink, verify}
+	shrink[0].Then = true // a deletion alone frees nothing
+	return slices.Concat([]checks.Remedy{d.deletion()}, shrink, []checks.Remedy{verify})
+}
+
+// shrinking returns the steps that give the space of old revisions back.
+func (d filling) shrinking() []checks.Remedy {
+	switch {
+	case d.alarm:
+		return []checks.Remedy{clearAlarm}
+	case !d.direct: // as on a managed cluster
+		return []checks.Remedy{{
+			Title: "ask whoever runs etcd to compact and defragment it; managed clusters do that automatically",
+			Risk:  checks.Disruptive,
+		}}
+	}
+	// The default rule would skip a member unless the compaction has freed nearly half of its file.
+	const defragmentFreed = "ktriage fix etcd-defrag --rule 'free>=16*MiB'"
+	reclaim := defragment
+	reclaim.Then = true
+	reclaim.Title = "defragment one member at a time"
+	reclaim.Command = "{" + defragmentFreed + "}"
+	if d.members > 0 && d.members < 3 {
+		reclaim.Title += "; etcd is unavailable meanwhile"
+		reclaim.Command = "{" + defragmentFreed + " --allow-single-member}"
+	}
+	return []checks.Remedy{compactAll, reclaim}
 }
 
 // endHistory returns what keeps the history from growing back.

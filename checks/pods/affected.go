@@ -14,12 +14,14 @@ import (
 // mostAffected keeps the record of a healthy run small.
 const mostAffected = 100
 
-// unschedulableWorkloads names each workload whose pods have waited for longer than a rollout explains, with its reason.
-func unschedulableWorkloads(p *checks.Pass) []string {
+// unschedulableWorkloads names each workload of some groups whose pods have waited for longer than a rollout explains,
+// with its reason.
+func unschedulableWorkloads(p *checks.Pass, groups []pods.Group) []string {
 	waiting, _ := checks.One(p, pods.Waiting)
 	found := map[string]bool{}
 	for _, w := range waiting.Pods {
-		if w.Cause == pods.Unschedulable && waiting.At.Sub(w.Since) >= brief {
+		isInGroups := slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key == w.Key })
+		if isInGroups && w.Cause == pods.Unschedulable && waiting.At.Sub(w.Since) >= brief {
 			found[fmt.Sprintf("%s (%s)", workloadName(w), w.Key)] = true
 		}
 	}

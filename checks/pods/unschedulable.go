@@ -78,10 +78,7 @@ func unschedulable(p *checks.Pass) {
 	if waiting, held, _ := unclaimed(p, c); held {
 		groups = append(groups, waiting...)
 	}
-	n := 0
-	for _, g := range groups {
-		n += g.Count
-	}
+	n := podsIn(groups)
 	if n == 0 && displaced {
 		return
 	}
@@ -91,6 +88,59 @@ func unschedulable(p *checks.Pass) {
 		return
 	}
 	sortByImpact(p, groups)
+	causes := byCause(p, groups)
+	for i, cause := range causes {
+		target := pods.All
+		if i > 0 {
+			target = collectors.Target{Component: collectors.Pods, Name: "unschedulable-" + string(cause.kind)}
+		}
+		v := reportUnschedulable(p, target, cause.groups)
+		if i > 0 {
+			v.Formerly = []collectors.Target{pods.All}
+		}
+		if len(causes) > 1 {
+			for _, g := range cause.groups {
+				v.With(pending.SchedulerReason, g.Key)
+			}
+		}
+	}
+}
+
+func podsIn(groups []pods.Group) (n int) {
+	for _, g := range groups {
+		n += g.Count
+	}
+	return n
+}
+
+// A commonCause is the groups whose deciding reasons are of one kind.
+type commonCause struct {
+	kind   pods.Kind
+	groups []pods.Group
+}
+
+// byCause divides sorted groups by their cause. Those that are still in their grace period stay with the first.
+func byCause(p *checks.Pass, groups []pods.Group) (causes []commonCause) {
+	explained := slices.Clone(groups)
+	explain(p, explained)
+	for i, g := range groups {
+		kind := explained[i].Reasons[0].Kind
+		if i > 0 && (g.Key == groups[0].Key || placementGrace(p, g).Waiting()) {
+			kind = causes[0].kind
+		}
+		n := slices.IndexFunc(causes, func(cause commonCause) bool { return cause.kind == kind })
+		if n < 0 {
+			n = len(causes)
+			causes = append(causes, commonCause{kind: kind})
+		}
+		causes[n].groups = append(causes[n].groups, g)
+	}
+	return causes
+}
+
+// reportUnschedulable makes the finding of some groups. The first of them heads it.
+func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods.Group) *checks.Verdict {
+	n := podsIn(groups)
 	head := groups[0]
 	waits := autoscaler.For(p, head.Example)
 	grace := placementGrace(p, head)
@@ -98,7 +148,7 @@ func unschedulable(p *checks.Pass) {
 	reserved := nodesIn(exampleOf(p, head).Said.Reasons) - nodesIn(groups[0].Reasons)
 	behind := blockerOf(p, groups[0])
 	blocked := obstaclesOf(p, groups[0], behind)
-	v := blocked.annotate(p.Warn(pods.All, "%s: %s", been(head, "unschedulable"), blocked.cause))
+	v := blocked.annotate(p.Warn(target, "%s: %s", been(head, "unschedulable"), blocked.cause).About(severalPods))
 	message := reason.Verbatim(exampleOf(p, head).Raw)
 	v.Quote(checks.Quote{Text: withoutPluginStatus(message.Text), Writer: string(condition.Scheduler), Paraphrased: true})
 	if reserved > 0 {
@@ -127,7 +177,7 @@ func unschedulable(p *checks.Pass) {
 	if exampleOf(p, groups[0]).Said.LacksClaim() {
 		v.With(condition.Resource, "persistentvolumeclaims")
 	}
-	v.With(pending.ExamplePod, head.Example).With(healthy.Affected, unschedulableWorkloads(p)...)
+	v.With(pending.ExamplePod, head.Example).With(healthy.Affected, unschedulableWorkloads(p, groups)...)
 	if waitsForPodLimit(head) {
 		v.With(setup.Reached, string(setup.PodsPerNode))
 	}
@@ -143,6 +193,7 @@ func unschedulable(p *checks.Pass) {
 		v.Mark("reason="+string(g.Reasons[0].Kind)).With(condition.Taint, untoleratedTaints(p, g)...)
 		v.SawAmount(pods.Pending, g.Key, checks.CountOf(g.Count).As("%s", checks.Count(g.Count, "pod")), checks.NoLimit, "")
 	}
+	return v
 }
 
 // withoutPluginStatus drops the bare "not found" that a PostFilter plugin appends to the scheduler's message when it has

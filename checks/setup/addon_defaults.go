@@ -265,7 +265,7 @@ func (a *addon) references(w graph.Workload) {
 
 func restart(w objects.Ref, title string) checks.Remedy {
 	return checks.Remedy{
-		Title: title, Command: "kubectl -n kube-system rollout restart " + command.Quote(strings.ToLower(w.Kind)+"/"+w.Name),
+		Title: title, Action: &edit.Rollout{Resource: strings.ToLower(w.Kind), Namespace: w.Namespace, Name: w.Name},
 		Risk: checks.Disruptive, Then: true, Cost: effect.Harmless,
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/identity"
 	model "github.com/ktriage/ktriage/internal/model/setup"
@@ -41,6 +42,12 @@ type difference struct {
 	dangling bool
 	// isDefaultRBAC is set for a role or a binding of the default RBAC policy.
 	isDefaultRBAC bool
+	// hold is why ktriage fix rbac-defaults would leave such an object alone.
+	hold defaults.Hold
+	// sharedRepair also repairs other differences, and comes first.
+	sharedRepair []checks.Remedy
+	// headline takes the place of text in the finding, if other objects have the same difference.
+	headline string
 }
 
 // identify sets the words by which a record knows the difference.
@@ -82,7 +89,7 @@ func (d difference) report(p *checks.Pass) {
 	if d.dangling {
 		status = checks.Warning
 	}
-	v := p.Judge(t, status, "%s", collectors.Quotation(d.text)).
+	v := p.Judge(t, status, "%s", collectors.Quotation(cmp.Or(d.headline, d.text))).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
 	if recorded == nil {
@@ -96,7 +103,7 @@ func (d difference) report(p *checks.Pass) {
 	if d.isDefaultRBAC {
 		v.Flag(identity.OfDefaultRBAC)
 	}
-	d.Mark(v).On(d.program, "").OnlyRemedy(d.repair...)
+	d.Mark(v).On(d.program, "").OnlyRemedy(slices.Concat(d.sharedRepair, d.repair)...)
 }
 
 // withRecordedRepairs adds to the difference's own repairs those from the record, which knows the cluster's own settings.

@@ -50,27 +50,37 @@ func rbacDefaults(p *checks.Pass) {
 	addons, _ := checks.One(p, defaults.Addons) // without them, no identity is known to be in use
 	nodes, _ := checks.One(p, cluster.NodeSummary)
 	g := graph.Objects{Addons: addons, RBAC: have, HasNodes: nodes.Count > 0}
-	for _, kind := range kinds {
-		t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(kind) + "s"}
-		if gap := have.Gap(kind); gap != nil {
-			notCompared(p, t.Name, gap)
+	var differences []difference
+	for _, want := range have.WithGatedBindings(policy) {
+		if have.Gap(want.Kind) != nil {
 			continue
 		}
-		compared, differ := 0, false
-		for _, want := range policy {
-			if want.Kind != kind {
-				continue
-			}
-			compared++
-			if d := compareRBAC(want, have, policy); d.text != "" {
-				d.dangling = d.Needed && withoutRole(g, want, policy)
-				d.report(p)
-				differ = true
-			}
+		if d := compareRBAC(want, have, policy); d.text != "" {
+			d.dangling = d.Needed && withoutRole(g, want, policy)
+			differences = append(differences, d)
 		}
-		if !differ {
-			p.OK(t, "nothing is missing from %s", checks.Count(compared, "default "+kind))
-		}
+	}
+	history, _ := checks.One(p, healthy.Since)
+	restoreTogether(differences, history)
+	for _, kind := range kinds {
+		reportKind(p, kind, policy, have, differences)
+	}
+}
+
+// reportKind reports the differences of one kind of roles or bindings, or that there are none.
+func reportKind(p *checks.Pass, kind string, policy []defaults.Default, have defaults.Objects, all []difference) {
+	t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(kind) + "s"}
+	if gap := have.Gap(kind); gap != nil {
+		notCompared(p, t.Name, gap)
+		return
+	}
+	differences := slices.DeleteFunc(slices.Clone(all), func(d difference) bool { return d.ref.Kind != kind })
+	for _, d := range differences {
+		d.report(p)
+	}
+	if len(differences) == 0 {
+		compared := slices.DeleteFunc(slices.Clone(policy), func(d defaults.Default) bool { return d.Kind != kind })
+		p.OK(t, "nothing is missing from %s", checks.Count(len(compared), "default "+kind))
 	}
 }
 
@@ -81,9 +91,8 @@ type use struct {
 	needed  bool
 }
 
-const controllerRole = "system:controller:"
-
-// uses has the roles without controllerRole. Any other controller serves reconcile, which can work without it.
+// uses has the roles without defaults.ControllerPrefix.
+// Any other controller serves reconcile, which can work without it.
 var uses = map[string]use{
 	"system:kube-scheduler":                          {condition.ScheduleFails, condition.Scheduler, true},
 	"system:volume-scheduler":                        {condition.ScheduleFails, condition.Scheduler, true},
@@ -110,7 +119,7 @@ var uses = map[string]use{
 }
 
 func useOf(want defaults.Default) use {
-	name, controller := strings.CutPrefix(want.Role.Name, controllerRole)
+	name, controller := strings.CutPrefix(want.Role.Name, defaults.ControllerPrefix)
 	u, known := uses[name]
 	switch {
 	case controller && !known:
@@ -126,7 +135,7 @@ func useOf(want defaults.Default) use {
 func withoutRole(g graph.Objects, want defaults.Default, policy []defaults.Default) bool {
 	for _, b := range policy {
 		for _, s := range b.Subjects {
-			used := g.RunsAs(s) || strings.HasPrefix(b.Name, controllerRole) && g.Addons.Get(s) != nil
+			used := g.RunsAs(s) || strings.HasPrefix(b.Name, defaults.ControllerPrefix) && g.Addons.Get(s) != nil
 			switch {
 			case !used:
 			case b.Ref == want.Ref && b.Kind == "ClusterRoleBinding" && !g.Bound(s, policy):
@@ -143,6 +152,7 @@ func withoutRole(g graph.Objects, want defaults.Default, policy []defaults.Defau
 func compareRBAC(want defaults.Default, have defaults.Objects, policy []defaults.Default) difference {
 	u := useOf(want)
 	d := difference{ref: want.Ref, object: have.Get(want.Ref), program: u.program, isDefaultRBAC: true}
+	d.hold = have.HoldOn(want)
 	if d.Needed = u.needed; u.serves != "" {
 		d.Serves = []condition.Kind{u.serves}
 	}
@@ -229,10 +239,7 @@ func (d *difference) compareBinding(want defaults.Default, unbound []objects.Ref
 		d.text = fmt.Sprintf("refers to the RBAC role %s, but by default it binds %s to %s", b.RoleRef.Name, subjects, want.Role)
 		d.stored = fmt.Sprintf("refers to the RBAC role %s, and %s's binds %s to %s", b.RoleRef.Name, whose, subjects, want.Role)
 		d.Old, d.New = want.Role.Name, b.RoleRef.Name
-		d.repair = []checks.Remedy{{
-			Title: "replace the binding, as its roleRef cannot be edited", Command: printBinding(want) + " | kubectl auth reconcile -f -",
-			Risk: checks.Disruptive, Unless: onPurpose, Cost: effect.Cost{GivesUp: "the binding's present role and subjects"},
-		}}
+		d.repair = d.rebound(want)
 	default:
 		d.text = fmt.Sprintf("lacks the RBAC subject %s, which %s's default has", subjects, whose)
 		d.Old = subjects
@@ -257,13 +264,32 @@ func (d *difference) recreated(want defaults.Default, whose string) []checks.Rem
 	return repair
 }
 
-func printBinding(b defaults.Default) string {
-	line := fmt.Sprintf("kubectl create %s %s --%s=%s", strings.ToLower(b.Kind), b.Name, strings.ToLower(b.Role.Kind), b.Role.Name)
-	if b.Namespace != "" {
-		line += " -n " + b.Namespace
+// rebound is the repair of a binding that refers to another role. Its roleRef cannot be edited.
+func (d *difference) rebound(want defaults.Default) []checks.Remedy {
+	if d.hold == "" || d.hold == defaults.Revocable {
+		action := &edit.RBACDefaults{Names: []string{want.Name}}
+		repair := restoreDefaults("grant "+want.Role.String()+" again in a second binding", action)
+		repair.Unless = onPurpose
+		return []checks.Remedy{repair}
 	}
+	return []checks.Remedy{{
+		Title:   "replace the binding, as its roleRef cannot be edited",
+		Command: "kubectl delete " + bindingArgs(want) + " && " + createBinding(want),
+		Risk:    checks.Disruptive,
+		Unless:  onPurpose,
+		Cost:    effect.Cost{GivesUp: "the binding's present role and subjects"},
+	}}
+}
+
+// bindingArgs names a binding for kubectl.
+func bindingArgs(b defaults.Default) string {
+	return strings.ToLower(b.Kind) + " " + b.Name + phrase.Prefixed(" -n ", b.Namespace)
+}
+
+func createBinding(b defaults.Default) string {
+	line := fmt.Sprintf("kubectl create %s --%s=%s", bindingArgs(b), strings.ToLower(b.Role.Kind), b.Role.Name)
 	for _, s := range b.Subjects {
 		line += " --" + strings.ToLower(s.Kind) + "=" + strings.TrimPrefix(s.Namespace+":"+s.Name, ":")
 	}
-	return line + " --dry-run=client -o yaml"
+	return line
 }

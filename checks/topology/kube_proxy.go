@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -41,11 +42,11 @@ var KubeProxy = &checks.Check{
 			Risk:  checks.Disruptive,
 		},
 		{
-			Title:   "restart kube-proxy",
-			Cost:    effect.Cost{Restarts: "the kube-proxy pod on every node"},
-			Then:    true,
-			Command: "kubectl -n kube-system rollout restart daemonset kube-proxy",
-			Risk:    checks.Disruptive,
+			Title:  "restart kube-proxy",
+			Cost:   effect.Cost{Restarts: "the kube-proxy pod on every node"},
+			Then:   true,
+			Action: &edit.Rollout{Resource: "daemonset", Namespace: "kube-system", Name: "kube-proxy"},
+			Risk:   checks.Disruptive,
 		},
 	},
 	Run: kubeProxy,

@@ -23,7 +23,7 @@ var BackendMissing = &checks.Check{
 	Title:     "every admission webhook's Service has a ready endpoint",
 	Doc:       backendMissingDoc,
 	Observes:  condition.WebhookBackendMissing,
-	Needs:     append([]collectors.Any{webhooks.Backends}, configNeeds...),
+	Needs:     append([]collectors.Any{webhooks.Backends, webhooks.Uninstalled}, configNeeds...),
 	Remedies:  []checks.Remedy{showWebhook, reinstall, bypassAny},
 	Run:       backendMissing,
 }
@@ -79,12 +79,11 @@ func backendMissing(p *checks.Pass) {
 		switch {
 		case len(bad) > 0:
 			v := worst.report(p, t)
-			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
-				v.OnlyRemedy(restoreBackend)
-			}
-			v.OnlyRemedy(showWebhook).OnlyRemedy(repairsOf(bad, backends)...)
-			if slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
-				v.Flag(condition.BlocksOwnBackend)
+			if areLeftovers(p, bad) {
+				v.Note(checks.NoteReason, leftoverReason, bad[0].Service.Namespace)
+				v.OnlyRemedy(removeLeftovers(c, bad)...)
+			} else {
+				adviseOnBackend(v, bad, backends)
 			}
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
@@ -96,6 +95,17 @@ func backendMissing(p *checks.Pass) {
 		default:
 			p.OK(t, "%s", last)
 		}
+	}
+}
+
+// adviseOnBackend adds the steps for webhooks whose backend may come back.
+func adviseOnBackend(v *checks.Verdict, bad []hook, backends map[string]webhooks.Backend) {
+	if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
+		v.OnlyRemedy(restoreBackend)
+	}
+	v.OnlyRemedy(showWebhook).OnlyRemedy(repairsOf(bad, backends)...)
+	if slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
+		v.Flag(condition.BlocksOwnBackend)
 	}
 }
 

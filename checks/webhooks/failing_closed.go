@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/webhooks"
 )
 
 //go:embed failing_closed.md
@@ -22,7 +23,7 @@ var FailingClosed = &checks.Check{
 	Title:     "no request is rejected because a webhook call fails",
 	Doc:       failingClosedDoc,
 	Observes:  condition.WebhookFailing,
-	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused}, configNeeds...),
+	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused, webhooks.Uninstalled}, configNeeds...),
 	Remedies:  []checks.Remedy{findCallErrors, showWebhook, repairBackend, bypassAny},
 	Run:       failingClosed,
 }
@@ -66,7 +67,12 @@ func failingClosed(p *checks.Pass) {
 		}
 		switch {
 		case len(bad) > 0:
-			v := worst.report(p, t).OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
+			v := worst.report(p, t)
+			if areLeftovers(p, bad) {
+				v.OnlyRemedy(removeLeftovers(c, bad)...)
+			} else {
+				v.OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
+			}
 			for _, h := range bad {
 				saw(v, calls, h, p)
 			}

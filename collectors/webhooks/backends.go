@@ -26,6 +26,8 @@ type Backend struct {
 
 	names map[int32]string // of the Service's ports
 	slice []port           // the ports of its endpoints
+	// hasNamesake is set if a Service of that name in another namespace has endpoints, and nothing calls that one.
+	hasNamesake bool
 }
 
 // A Pod is one behind a Service.
@@ -156,6 +158,15 @@ func askBackends(ss []Service) []collectors.Request {
 	return out
 }
 
+func markNamesakes(by map[string]Backend, name string) {
+	for id, b := range by {
+		if strings.HasSuffix(id, "/"+name) {
+			b.hasNamesake = true
+			by[id] = b
+		}
+	}
+}
+
 func addBackend(by map[string]Backend, o objects.Object) {
 	name := o.GetName()
 	if e, ok := o.(*discoveryv1.EndpointSlice); ok {
@@ -164,6 +175,7 @@ func addBackend(by map[string]Backend, o objects.Object) {
 	id := o.GetNamespace() + "/" + name
 	b, wanted := by[id]
 	if !wanted {
+		markNamesakes(by, name)
 		return
 	}
 	switch o := o.(type) {

@@ -17,6 +17,8 @@ type Range struct {
 	System     bool   // kube-system is one
 	Leases     bool   // kube-node-lease is one
 	Own        bool   // that of its own Service is one
+
+	hasServiceNamespace bool // the namespace of its Service exists, and is not being deleted
 }
 
 // Reaches is the Range of each webhook, in the order of Configured, and how
@@ -56,6 +58,9 @@ var Reach = &collectors.Fact[Reaches]{
 func (r *Reaches) add(hs []Hook, ns *corev1.Namespace) {
 	r.All++
 	for i, h := range hs {
+		if ns.Name == h.Service.Namespace && ns.DeletionTimestamp == nil {
+			r.Of[i].hasServiceNamespace = true
+		}
 		if !h.Namespaces.Matches(labels.Set(ns.Labels)) {
 			continue
 		}

@@ -1,7 +1,12 @@
 package advise
 
 import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -10,6 +15,13 @@ const mostCovered = 7
 
 // cover extends the repairs of the subject to the other targets that have the same problem.
 func (p planner) cover(steps []advice.Step) []advice.Step {
+	if p.subject.Finding.Has(identity.OfDefaultRBAC) {
+		return p.coverDefaultRBAC(steps)
+	}
+	return p.coverObjects(p.coverNodes(steps))
+}
+
+func (p planner) coverNodes(steps []advice.Step) []advice.Step {
 	subject := p.subject.Finding
 	siblings := p.problem.Siblings
 	if subject.Has(setup.Shadows) { // each node reports its own file
@@ -21,9 +33,85 @@ func (p planner) cover(steps []advice.Step) []advice.Step {
 	for _, f := range siblings {
 		isAlike := f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status)
 		if isAlike {
-			others, _ := p.stepsOfCheck(p.run.situationOf(f))
-			steps = advice.Cover(p.subject.At, steps, others)
+			steps = advice.Cover(p.subject.At, steps, p.stepsOf(f))
 		}
 	}
+	return steps
+}
+
+// coverObjects adds the edits of the other API objects that have the problem.
+func (p planner) coverObjects(steps []advice.Step) []advice.Step {
+	editsObject := func(s advice.Step) bool {
+		_, ok := s.Action.(*edit.Object)
+		return ok
+	}
+	if !slices.ContainsFunc(steps, editsObject) {
+		return steps
+	}
+	for _, f := range p.otherTargets() {
+		steps = advice.CoverObject(steps, p.stepsOf(f))
+	}
+	return steps
+}
+
+// otherTargets returns one finding for each target that has the problem, besides the subject's.
+func (p planner) otherTargets() []checks.Finding {
+	all := []checks.Finding{p.subject.Finding}
+	for _, f := range slices.Concat(p.problem.Siblings, p.otherUsersOfBackend()) {
+		hasSameTarget := func(other checks.Finding) bool { return other.Target.Is(f.Target) }
+		if !slices.ContainsFunc(all, hasSameTarget) {
+			all = append(all, f)
+		}
+	}
+	return all[1:]
+}
+
+// otherUsersOfBackend returns the symptoms that have the cause and the backend of the subject. The diagnosis makes
+// a webhook configuration a symptom if its own check names no cause.
+func (p planner) otherUsersOfBackend() (users []checks.Finding) {
+	own := identity.Of(p.subject.Finding)
+	if own.Owner.Kind != identity.KindService {
+		return nil
+	}
+	for _, symptom := range p.problem.Symptoms {
+		if symptom.Status.Bad() && !symptom.Observation.Logged && identity.Of(symptom.Finding) == own {
+			users = append(users, symptom.Finding)
+		}
+	}
+	return users
+}
+
+// coverDefaultRBAC makes one repair of those for the roles and bindings of a problem. Most share one step. A default
+// that may have been removed on purpose has a step of its own, which follows that one.
+func (p planner) coverDefaultRBAC(steps []advice.Step) []advice.Step {
+	var repair []advice.Step
+	for _, f := range append([]checks.Finding{p.subject.Finding}, p.problem.Siblings...) {
+		own := p.stepsOf(f)
+		first := slices.IndexFunc(own, isRepair)
+		if first >= 0 && own[first].CanBePasted() {
+			repair = advice.Add(repair, own[first])
+		}
+	}
+	if len(repair) == 0 || (len(repair) == 1 && !restoresDefaults(repair[0])) {
+		return steps
+	}
+	if shared := slices.IndexFunc(repair, restoresDefaults); shared > 0 {
+		repair = slices.Concat(repair[shared:shared+1], repair[:shared], repair[shared+1:])
+	}
+	for i := range repair {
+		repair[i].Then = i > 0
+	}
+	return append(slices.DeleteFunc(slices.Clone(steps), isRepair), repair...)
+}
+
+func restoresDefaults(s advice.Step) bool {
+	_, ok := s.Action.(*edit.RBACDefaults)
+	return ok
+}
+
+// stepsOf returns the steps that a finding's own check offers for it.
+func (p planner) stepsOf(f checks.Finding) []advice.Step {
+	p.check = p.run.check(f.Check)
+	steps, _ := p.stepsOfCheck(p.run.situationOf(f))
 	return steps
 }

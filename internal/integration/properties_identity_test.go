@@ -18,6 +18,7 @@ func TestPropertiesOfIdentity(t *testing.T) {
 	tier.Need(t, tier.Replay)
 	stable := []property{
 		{"renamed-pods", renamePods, sameIDs},
+		{"other-check", skipFirstCheck, firstKeepsID},
 	}
 	testProperties(t, stable, captureIncidents(t), 6, requireInputs(t))
 }
@@ -72,6 +73,41 @@ func idsOf(d diagnosis) []string {
 func sameIDs(was, got diagnosis) error {
 	if slices.Contains(idsOf(was), "") || !slices.Equal(idsOf(was), idsOf(got)) {
 		return fmt.Errorf("the IDs changed from %q to %q\nwas: %v\nnow: %v", idsOf(was), idsOf(got), was.Problems, got.Problems)
+	}
+	return nil
+}
+
+// secondWitness names, for a check, another one that notices the same fault.
+var secondWitness = map[string]string{
+	"etcd-nospace-alarm":      "etcd-db-quota-usage",
+	"etcd-wal-fsync-slow":     "etcd-backend-commit-slow",
+	"webhook-backend-missing": "webhook-failing-closed",
+	"webhook-failing-closed":  "webhook-slow",
+	"node-notready":           "node-lease-stale",
+	"scheduler-down":          "scheduler-no-leader",
+	"kcm-down":                "kcm-no-leader",
+}
+
+// skipFirstCheck turns off the check that found the first problem, if another one has seen the same fault.
+func skipFirstCheck(_ *rand.Rand, in incident, was baseline) (incident, precondition) {
+	first := was().first()
+	witnessed := 0
+	for _, symptom := range first.Symptoms {
+		if symptom.Check == secondWitness[first.Check] {
+			witnessed++
+		}
+	}
+	if witnessed < 1+len(first.Also) {
+		return in, "a second check that notices the first problem on all its targets"
+	}
+	in.config = "checks:\n  " + first.Check + ": {enabled: false}\n"
+	return in, ""
+}
+
+func firstKeepsID(was, got diagnosis) error {
+	first := was.first()
+	if !slices.Contains(idsOf(got), first.ID) {
+		return fmt.Errorf("no problem has the ID %s\nwas: %s\nnow: %v", first.ID, first, got.Problems)
 	}
 	return nil
 }

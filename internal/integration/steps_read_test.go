@@ -32,7 +32,7 @@ func TestNoStepAsksForAnObjectThatTheRunHasRead(t *testing.T) {
 func TestTheFirstStepIsTheRepair(t *testing.T) {
 	t.Parallel()
 	for capture, want := range map[string]string{
-		"chronic/only-node-tainted":           "kubectl taint node cp-1 dedicated:NoSchedule-",
+		"chronic/only-node-tainted":           "ktriage fix object node/cp-1 --remove 'spec.taints[key=dedicated]'",
 		"chronic/units-api-audiences-added":   "vi /etc/systemd/system/kube-apiserver.service &&",
 		"chronic/units-quota-requires-limits": "ktriage fix object resourcequota/budget -n kube-system --delete",
 		"cgroup2/cpu-quota":                   "vi /etc/systemd/system/etcd.service.d/limit.conf &&",

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
@@ -35,7 +36,8 @@ func (j Judge) extendReach(r Result) Result {
 			r.gradeLostEndpoint(&r.Findings[root])
 		}
 		for _, f := range function.All {
-			if !r.isGateOf(p.Root, f) {
+			isGate := func(cause checks.Finding) bool { return cause.Has(identity.OfDefaultRBAC) && r.isGateOf(cause, f) }
+			if !r.isGateOf(p.Root, f) && !slices.ContainsFunc(p.Siblings, isGate) {
 				continue
 			}
 			for _, sign := range p.Findings() {

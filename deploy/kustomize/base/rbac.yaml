@@ -36,7 +36,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 341 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 342 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -48,7 +48,7 @@ rules:
 - apiGroups: [""]
   resources: ["serviceaccounts"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 12 more
+# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 13 more
 - apiGroups: [""]
   resources: ["services"]
   verbs: ["list"]
@@ -76,19 +76,19 @@ rules:
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingwebhookconfigurations"]
   verbs: ["list"]
-# apiserver-log-conversion, apiservice-cert, apiservice-unavailable, conversion-webhook-failing and 13 more
+# apiserver-log-conversion, apiservice-cert, apiservice-unavailable, conversion-webhook-failing and 14 more
 - apiGroups: ["apiextensions.k8s.io"]
   resources: ["customresourcedefinitions"]
   verbs: ["list"]
-# apiserver-log-apiservice, apiservice-cert, apiservice-flapping, apiservice-unavailable and 10 more
+# apiserver-log-apiservice, apiservice-cert, apiservice-flapping, apiservice-unavailable and 11 more
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
-# controllers-lagging, daemonset-stuck, deployment-generation-lag, function-reconcile and 9 more
+# controllers-lagging, daemonset-stuck, deployment-generation-lag, function-reconcile and 11 more
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 14 more
+# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 15 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
@@ -96,7 +96,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["replicasets"]
   verbs: ["list"]
-# controllers-lagging, deployment-generation-lag, function-reconcile, kcm-informer-lag and 6 more
+# controllers-lagging, deployment-generation-lag, function-reconcile, kcm-informer-lag and 8 more
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]

@@ -10,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/impact"
-	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
 // A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.
@@ -147,14 +146,6 @@ func (t *topology) group() Diagnosis {
 		return !p.Status().Bad()
 	})
 	return d
-}
-
-// siblings reports whether two roots are one fault on several targets. Different
-// programs that fail to run are different faults, and so are the workloads of different namespaces.
-func siblings(a, b *observation) bool {
-	isSameFault := a.Check == b.Check || a.concurs(b)
-	return isSameFault && a.cause() == b.cause() && sameSetting(a, b) && a.Ended() == b.Ended() && !impact.Apart(*a.Finding, *b.Finding) &&
-		(!trait.Has(a.Kind, trait.PerProgram) || a.includes(b.programs...))
 }
 
 // Status is the worst status in the problem: a mild cause of an outage is critical.

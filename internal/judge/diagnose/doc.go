@@ -81,6 +81,11 @@
 // process. Failures that begin within a minute and share a node, a server address or a topology label (zone, region, rack,
 // node pool) are one problem, whose summary names what they share.
 //
+// # Siblings
+//
+// Roots are one problem if they have the same cause and owner (package identity), or if one check finds the same
+// condition on several targets. They stay apart if they name different reasons, policies or backends (siblings.go).
+//
 // # Settings
 //
 // A setting on a node counts only if its file or mirror pod changed after the node was set up. It becomes the cause of a

@@ -76,7 +76,11 @@ func (t *Tracer) Problem(p diagnose.Problem, groups []pending.Group) []origin.Or
 func reports(f checks.Finding, g pending.Group) bool {
 	switch f.Observation.Kind {
 	case c.PodsUnschedulable:
-		return g.Turn == pending.Unschedulable && !f.Marked(pending.Gated) || g.Turn == pending.Gate && f.Marked(pending.Gated)
+		if f.Marked(pending.Gated) {
+			return g.Turn == pending.Gate
+		}
+		reasons := f.Values(pending.SchedulerReason)
+		return g.Turn == pending.Unschedulable && (len(reasons) == 0 || slices.Contains(reasons, g.Pod().Key))
 	case c.PodsNotStarting:
 		return g.Failing() && slices.Contains(f.Values(pending.ExamplePod), g.Example)
 	case c.NodeUninitialized:

@@ -134,7 +134,7 @@ func TestSteps(t *testing.T) {
 			"has only 200m free. Deployment shop/hog requests the most cpu (3800m on w1)", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
 		{"as many nodes are uncordoned as the replicas need",
 			scene{}.node("w1", "", cordon).node("w2", "", cordon).waits("web-new-1", "", cpu("3")).waits("web-new-2", "", cpu("3")),
-			"the cordon is on w1", "$ kubectl uncordon w1 && kubectl uncordon w2", true},
+			"the cordon is on w1", "$ kubectl uncordon w1 w2", true},
 		{"a dead node comes before a lower request",
 			scene{}.node("w1", "", "").node("w2", "", taint("node.kubernetes.io/unreachable")).runs("hog-a-1", "w1", "", cpu("1100m")).waits("web-new-1", "", cpu("3")),
 			"unreachable", "get the kubelet of node w2 to report again", true},

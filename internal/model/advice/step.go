@@ -9,7 +9,8 @@
 //     second read-only step replaces a repair that needs a decision.
 //   - A symptom gets up to three read-only steps. One whose result the run has seen is left out.
 //
-// A repair covers up to seven nodes with the same problem. It comes before a bypass, and a bypass before a deletion. A
+// A repair covers up to seven nodes with the same problem, and every API object that has it.
+// It comes before a bypass, and a bypass before a deletion, unless the object is left over from an uninstall. A
 // step without a command, with a placeholder or on an unnamed node is a decision. Verification never passes despite a
 // check that the repaired problem had a finding of.
 //

@@ -74,6 +74,8 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	s.Rows.addSteps(p)
 	if depth > Brief {
 		s.Rows.addDetails(p, depth)
+	} else {
+		s.Rows.shortenEdits(p.Steps())
 	}
 	return s
 }

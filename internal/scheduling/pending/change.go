@@ -67,10 +67,11 @@ type target struct {
 	others         string // what restarts besides them
 }
 
-// A line is one command: an edit of an object, or a template of package command.
+// A line is one command: an edit of an object or of several nodes, or a template of package command.
 type line struct {
 	title    string
 	object   *edit.Object
+	nodes    *edit.Nodes
 	template string
 	withheld bool // no quoting makes an argument safe
 }
@@ -167,7 +168,9 @@ func (c Change) remedies() []checks.Remedy {
 				o := *l.object
 				o.Owner = c.target.owner
 				parts = append(parts, checks.Remedy{Title: l.title, Action: &o})
-			case i > 0 && c.repair[i-1].object == nil:
+			case l.nodes != nil:
+				parts = append(parts, checks.Remedy{Title: l.title, Action: l.nodes})
+			case i > 0 && c.repair[i-1].template != "":
 				parts[len(parts)-1].Command += " && " + l.template
 			default:
 				parts = append(parts, checks.Remedy{Title: cmp.Or(l.title, "make the other changes"), Command: l.template})
@@ -275,7 +278,10 @@ func ready(o objects.Object) (int32, bool) {
 // Connect adds the run's flags to the table's commands and hints.
 func (t Table) Connect(c command.Connection) {
 	for _, g := range t.Groups {
-		for _, change := range g.Changes {
+		for n, change := range g.Changes {
+			if change.Undo == effect.Journal {
+				g.Changes[n].Undo = effect.Undo(c.Command(string(change.Undo)))
+			}
 			for i, line := range change.Commands {
 				change.Commands[i] = c.Command(line)
 			}

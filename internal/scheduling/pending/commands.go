@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -23,7 +25,7 @@ func (g *grouper) change(s subject, c fit.Change) Change {
 	case c.Left > 0 && c.Edits[len(c.Edits)-1].Kind == fit.AddNode: // the model sizes that node for one pod
 		summary += "; you also need room for " + checks.Count(c.Left, "more Pending pod")
 	case c.Left > 0:
-		summary += "; this alone still leaves " + checks.Count(c.Left, "pod") + " Pending"
+		summary += stillPending(c.Left)
 	}
 	if e := c.Edits[0]; len(c.Edits) == 1 && e.Kind == fit.MendNode {
 		if others := g.alsoTainted(e.Object.Name, e.Taint.Key); len(others) > 0 {
@@ -115,9 +117,9 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 	name, in := e.Object.Name, subject{ns: e.Object.Namespace}
 	switch e.Kind {
 	case fit.Uncordon:
-		return uncordon("", name)
+		return g.nodeEditor().uncordon("", name)
 	case fit.RemoveTaint:
-		return untaint("", name, *e.Taint)
+		return g.nodeEditor().untaint("", *e.Taint, name).unless(meantToRepel)
 	case fit.DeleteTaintRule:
 		c = decide("", sh("kubectl delete devicetaintrule %s", name)).unless("the devices are faulty or under maintenance")
 		c.Cost = effect.Cost{Undo: "create the rule again", GivesUp: "the taint on every device that the rule selects"}
@@ -164,12 +166,6 @@ func each(format string, words []string, first ...any) line {
 	return sh(format, first...)
 }
 
-func uncordon(summary string, nodes ...string) Change {
-	c := decide(summary, each("kubectl uncordon", nodes)).unless(underMaintenance)
-	c.Cost.Undo, c.Cost.GivesUp = "use kubectl cordon", "the cordon, which keeps new pods off the node"
-	return c
-}
-
 // label is always a decision. A node that runs the pod's siblings and lacks the label has probably lost it.
 func (g *grouper) label(s subject, e fit.Edit) Change {
 	var had map[string]string
@@ -179,19 +175,36 @@ func (g *grouper) label(s subject, e fit.Edit) Change {
 		}
 	}
 	var pairs []string
-	cost := effect.Cost{Undo: "remove the label"}
+	var changes []edit.Change
+	var replaced string
 	for _, key := range slices.Sorted(maps.Keys(e.Labels)) {
 		if old, set := had[key]; set {
-			cost = sum(cost, effect.Cost{GivesUp: "the label " + key + "=" + old})
+			replaced = and(replaced, "the label "+key+"="+old)
 		}
 		pairs = append(pairs, key+"="+e.Labels[key])
+		changes = append(changes, podedit.Set("metadata.labels"+podedit.Key(key), labelValue(e.Labels[key])))
 	}
-	c := decide("", each("kubectl label node %s", pairs, e.Object.Name))
-	c.repair[0].template += " --overwrite"
-	if c.Cost = cost; cost.GivesUp != "" || !slices.Contains(g.runsOn(s.pod), e.Object.Name) {
+	c := editNodes("", []string{e.Object.Name}, changes...)
+	if !g.in.IsCluster {
+		c = decide("", each("kubectl label node %s", pairs, e.Object.Name))
+		c.repair[0].template += " --overwrite"
+		if replaced == "" {
+			c.Cost.Undo = "remove the label"
+		}
+	}
+	c = c.givingUp(replaced)
+	if replaced != "" || !slices.Contains(g.runsOn(s.pod), e.Object.Name) {
 		return c.unless("the label does not describe the node correctly")
 	}
 	return c.unless("the label was removed on purpose")
+}
+
+// labelValue quotes a value that YAML would read as a number, a boolean or null.
+func labelValue(value string) string {
+	if read, err := field.Value(value); err == nil && read == any(value) && value != "" {
+		return value
+	}
+	return strconv.Quote(value)
 }
 
 // free deletes the pods that are in the way, or else the resource claims that no pod uses.
@@ -245,10 +258,4 @@ func (s subject) create(e fit.Edit) (c Change) {
 	}
 	return apply("v1", "PersistentVolumeClaim", map[string]any{"metadata": map[string]any{"name": name, "namespace": e.Object.Namespace}, "spec": spec}).
 		unless("it needs existing data or more than 1Gi")
-}
-
-func untaint(summary, node string, t fit.Taint) Change {
-	c := decide(summary, sh("kubectl taint node %s %s", node, t.Key+":"+t.Effect+"-")).unless(meantToRepel)
-	c.Cost = effect.Cost{Undo: "add the taint again", GivesUp: podedit.Isolation(t.Key)}
-	return c
 }

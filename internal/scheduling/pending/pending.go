@@ -129,20 +129,21 @@ type Group struct {
 	// Since is when the first pod was blocked; zero if unknown.
 	Since time.Time `json:"-"`
 
-	key       string
-	pod       pods.Waiter // the example
-	owners    map[Workload]int
-	samples   []Group       // one unschedulable pod each, of the first few workloads
-	victims   []*corev1.Pod // that it preempts and that do not go
-	said      []pods.Reason // the scheduler's reasons, the deciding one first
-	near      []fit.Group   // the nodes that are candidates, the nearest first
-	stall     stall         // why its kubelet does not start it
-	span      span
-	refused   *refusal // the example, if its pods were not created
-	siblings  siblings
-	displacer *Displacer
-	quota     bool   // a storage quota may have rejected its missing claim
-	claim     string // whose volume is being made for it
+	key        string
+	pod        pods.Waiter // the example
+	owners     map[Workload]int
+	samples    []Group       // one unschedulable pod each, of the first few workloads
+	victims    []*corev1.Pod // that it preempts and that do not go
+	said       []pods.Reason // the scheduler's reasons, the deciding one first
+	near       []fit.Group   // the nodes that are candidates, the nearest first
+	stall      stall         // why its kubelet does not start it
+	span       span
+	refused    *refusal // the example, if its pods were not created
+	siblings   siblings
+	nodeEditor nodeEditor
+	displacer  *Displacer
+	quota      bool   // a storage quota may have rejected its missing claim
+	claim      string // whose volume is being made for it
 }
 
 // Pod returns the example. It is zero for pods that were not created.
@@ -215,6 +216,8 @@ type Input struct {
 	Taints     []nodes.Taint
 	Unbound    map[string]controllers.UnboundClaim
 	Preemptors []controllers.Preemptor
+	// IsCluster is set if the facts are those of a cluster or its capture, and not of files.
+	IsCluster bool
 
 	// Keep says which pods are wanted; nil for all.
 	Keep func(namespace, name string, labels map[string]string) bool

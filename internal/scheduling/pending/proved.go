@@ -37,6 +37,7 @@ const (
 
 // proved returns the model's changes for a group, in the order in which an operator would try them.
 func (g *grouper) proved(x *Group, s subject) (out []Change) {
+	x.nodeEditor = g.nodeEditor()
 	ways := g.model.WaysFor(s.pod, replicas(*x))
 	if len(ways.Changes) == 0 && ways.None != "" {
 		x.Evidence = append(x.Evidence, "no change is proposed: "+ways.None)
@@ -54,6 +55,12 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 			continue
 		}
 		change := g.change(s, c)
+		if all, ok := x.reopening(c); ok && m == restores {
+			change = all
+		}
+		if slices.ContainsFunc(out, change.editsSameNodes) {
+			continue
+		}
 		change.astray, change.weak = m >= strays, m >= doubtful || change.guarded || !s.templated() && c.Harm == fit.PodOnly
 		change.sacrifice = m != restores && slices.ContainsFunc(c.Edits, func(e fit.Edit) bool { return g.sacrifices(*x, s, e) })
 		if m >= doubtful {

@@ -76,6 +76,8 @@ func input(s *collectors.Snapshot) (Input, []Unseen) {
 		}
 		return g != nil
 	}
+	access, _ := cluster.HowReached.One(s)
+	in.IsCluster = access.Server != ""
 	var gap *collectors.Gap
 	in.Configured, gap = placement.Configured(s)
 	miss("the configuration of the scheduler", gap)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -148,15 +149,14 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 			return Change{}, false
 		}
 	}
-	if len(names) == 0 || len(names) > maxNodes {
+	if len(names) == 0 || len(names) > mostReopened {
 		return Change{}, false
 	}
 	if cordon {
-		return uncordon("uncordon the worker nodes", names...), true
+		return g.nodeEditor().uncordon("uncordon the worker nodes", names...), true
 	}
-	c := decide("remove the taint "+key+" from all worker nodes", each("kubectl taint nodes", append(names, key+"-")))
-	c.Cost.Undo = "add the taint again"
-	return c.when("the taint is no longer needed").givingUp(podedit.Isolation(key)), true
+	c := g.nodeEditor().untaint("remove the taint "+key+" from all worker nodes", fit.Taint{Key: key}, names...)
+	return c.when("the taint is no longer needed"), true
 }
 
 // reasons returns the relevant reasons, the deciding one first.

@@ -16,6 +16,9 @@ import (
 // ExamplePod is the attribute with which a finding names the pod, as namespace/name, whose steps it takes.
 const ExamplePod condition.Key = "example-pod"
 
+// SchedulerReason is the attribute with which a finding names the reasons of the unschedulable pods that it covers.
+const SchedulerReason condition.Key = "scheduler-reason"
+
 // Gated marks a finding about pods with scheduling gates.
 const Gated = "gated"
 
@@ -117,8 +120,14 @@ func (g Group) Untaint(node string) (Change, bool) {
 		if !g.onEveryWorker(t.Key) {
 			continue
 		}
-		c := untaint(fmt.Sprintf("remove taint %s from node %s, which was edited just before the pods began to wait", t.Key, node), node, *t)
-		c.Edits = []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
+		edits := []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
+		if c, ok := g.reopening(fit.Change{Edits: edits}); ok {
+			return c, true
+		}
+		summary := fmt.Sprintf("remove taint %s from node %s, which was edited just before the pods began to wait",
+			t.Key, node)
+		c := g.nodeEditor.untaint(summary, *t, node).unless(meantToRepel)
+		c.Edits = edits
 		return c, true
 	}
 	return Change{}, false

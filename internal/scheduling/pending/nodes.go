@@ -1,0 +1,196 @@
+package pending
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
+)
+
+const (
+	// mostReopened is how many nodes one command names.
+	mostReopened = 100
+	// closedTogether is the time within which nodes count as closed by the same operation (heuristic).
+	closedTogether = 10 * time.Minute
+)
+
+// A nodeEditor writes the changes of Node objects. For files it writes kubectl commands, because their reader may not
+// run ktriage against the cluster.
+type nodeEditor struct {
+	nodes     []*corev1.Node
+	isCluster bool
+}
+
+func (g *grouper) nodeEditor() nodeEditor {
+	editor := nodeEditor{isCluster: g.in.IsCluster}
+	if g.in.World != nil {
+		editor.nodes = g.in.World.SeenNodes
+	}
+	return editor
+}
+
+func (e nodeEditor) node(name string) *corev1.Node {
+	for _, node := range e.nodes {
+		if node.Name == name {
+			return node
+		}
+	}
+	return &corev1.Node{}
+}
+
+// editNodes returns the change that makes the same edit on some nodes.
+func editNodes(summary string, names []string, changes ...edit.Change) Change {
+	l := Workload{Kind: "Node", Name: names[0]}.fix(changes...)
+	if len(names) > 1 {
+		isUnusable := func(name string) bool { return !command.Usable(name) }
+		l = line{nodes: &edit.Nodes{Names: names, Changes: changes}, withheld: slices.ContainsFunc(names, isUnusable)}
+	}
+	c := decide(summary, l)
+	c.Cost.Undo = effect.Journal
+	return c
+}
+
+func (e nodeEditor) uncordon(summary string, names ...string) Change {
+	c := editNodes(summary, names, edit.Change{Op: edit.Remove, Name: "spec.unschedulable"})
+	if !e.isCluster {
+		c = decide(summary, each("kubectl uncordon", names))
+		c.Cost.Undo = "use kubectl cordon"
+	}
+	return c.unless(underMaintenance).givingUp("the cordon, which keeps new pods off the node")
+}
+
+// untaint removes the taints with a key. If the effect is not empty, it removes only the taint with that effect.
+func (e nodeEditor) untaint(summary string, taint fit.Taint, names ...string) Change {
+	hasSeveral := func(name string) bool {
+		others := slices.DeleteFunc(slices.Clone(e.node(name).Spec.Taints), func(t corev1.Taint) bool {
+			return t.Key != taint.Key
+		})
+		return len(others) > 1
+	}
+	c := editNodes(summary, names, edit.Change{Op: edit.Remove, Name: "spec.taints[key=" + taint.Key + "]"})
+	if !e.isCluster || slices.ContainsFunc(names, hasSeveral) { // a path selects a taint by only one field
+		c = decide(summary, kubectlUntaint(taint, names))
+		c.Cost.Undo = "add the taint again"
+	}
+	return c.givingUp(podedit.Isolation(taint.Key))
+}
+
+func kubectlUntaint(taint fit.Taint, names []string) line {
+	if taint.Effect == "" {
+		return each("kubectl taint nodes", slices.Concat(names, []string{taint.Key + "-"}))
+	}
+	return each("kubectl taint node", slices.Concat(names, []string{taint.Key + ":" + taint.Effect + "-"}))
+}
+
+// reopening returns one change for all the nodes that were closed together, if the model's change only uncordons some
+// of them or removes their taint.
+func (x Group) reopening(proved fit.Change) (Change, bool) {
+	first := proved.Edits[0]
+	var names []string
+	for _, e := range proved.Edits {
+		isSameTaint := e.Kind == fit.RemoveTaint && first.Kind == fit.RemoveTaint && *e.Taint == *first.Taint
+		isUncordon := e.Kind == fit.Uncordon && first.Kind == fit.Uncordon
+		if !isSameTaint && !isUncordon {
+			return Change{}, false
+		}
+		names = append(names, e.Object.Name)
+	}
+	if closed := x.closedAlike(first); len(closed) > len(names) {
+		names = closed
+	}
+	if len(names) == 1 {
+		return Change{}, false
+	}
+	var c Change
+	if list := checks.List(names, 3); first.Kind == fit.Uncordon {
+		c = x.nodeEditor.uncordon("uncordon nodes "+list, names...)
+	} else {
+		c = x.nodeEditor.untaint("remove taint "+first.Taint.Key+" from nodes "+list, *first.Taint, names...)
+		c = c.unless(meantToRepel)
+	}
+	c.Harm = proved.Harm
+	c.Node = proved.Node
+	c.Nodes = proved.Nodes
+	c.Edits = proved.Edits
+	if len(names) == len(proved.Edits) && proved.Left > 0 {
+		c.Left = proved.Left
+		c.Summary += stillPending(proved.Left)
+	}
+	return c, true
+}
+
+func stillPending(pods int) string {
+	return "; this alone still leaves " + checks.Count(pods, "pod") + " Pending"
+}
+
+// closedAlike returns the pod's candidate nodes if the cordon or the taint that an edit removes closes all of them.
+// It leaves out a node that is failing or being removed, and one that was closed long before the others.
+func (x Group) closedAlike(e fit.Edit) (names []string) {
+	key, field := corev1.TaintNodeUnschedulable, "f:unschedulable"
+	if e.Kind == fit.RemoveTaint {
+		key = e.Taint.Key
+		field = "f:taints"
+	}
+	isClosed := func(node *corev1.Node) bool {
+		if e.Kind == fit.Uncordon {
+			return node.Spec.Unschedulable
+		}
+		return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
+			return t.Key == key && string(t.Effect) == e.Taint.Effect
+		})
+	}
+	isLeaving := func(t corev1.Taint) bool {
+		return t.Key != corev1.TaintNodeUnschedulable && (kube.IsManagedTaint(t.Key) || kube.IsAutoscalerTaint(t.Key))
+	}
+	var newest time.Time
+	for _, candidates := range x.near {
+		if standingOf(candidates) == controlPlane {
+			continue
+		}
+		for _, name := range candidates.Nodes {
+			node := x.nodeEditor.node(name)
+			if !isClosed(node) {
+				return nil
+			}
+			if slices.ContainsFunc(node.Spec.Taints, isLeaving) {
+				continue
+			}
+			names = append(names, name)
+			if at := lastWritten(node, field); at.After(newest) {
+				newest = at
+			}
+		}
+	}
+	names = slices.DeleteFunc(names, func(name string) bool {
+		at := lastWritten(x.nodeEditor.node(name), field)
+		return !at.IsZero() && newest.Sub(at) > closedTogether
+	})
+	slices.Sort(names)
+	return names[:min(len(names), mostReopened)]
+}
+
+// lastWritten returns the time of the newest entry of managedFields that has a field. It is zero if there is none.
+func lastWritten(node *corev1.Node, field string) (newest time.Time) {
+	for _, entry := range node.ManagedFields {
+		hasField := entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.GetRawBytes(), []byte(field))
+		if hasField && entry.Time != nil && entry.Time.After(newest) {
+			newest = entry.Time.Time
+		}
+	}
+	return newest
+}
+
+// editsSameNodes reports whether two changes reopen the same nodes, which their summaries name.
+func (c Change) editsSameNodes(other Change) bool {
+	reopens := c.Edits[0].Kind == fit.Uncordon || c.Edits[0].Kind == fit.RemoveTaint
+	return reopens && c.Summary == other.Summary
+}
