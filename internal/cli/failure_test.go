@@ -108,7 +108,7 @@ var clusterCommands = []struct {
 	{line: "fix object node/a --set spec.unschedulable=false", codes: [3]int{4, 4, 4}},
 	{line: "fix revert", codes: [3]int{4, 4, 4}},
 	{line: "fix nodes a b --remove spec.unschedulable", codes: [3]int{4, 4, 4}},
-	{line: "fix restart deployment/web", codes: [3]int{4, 4, 4}},
+	{line: "fix restart-workload deployment/web", codes: [3]int{4, 4, 4}},
 	{line: "fix rbac-defaults", codes: [3]int{4, 4, 4}},
 	{line: "fix throttle app --verbs list --resource pods", codes: [3]int{4, 4, 4}},
 }

@@ -29,7 +29,7 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixRestartComponent(),
 		a.fixObject(),
 		a.fixNodes(),
-		a.fixRestart(),
+		a.fixRestartWorkload(),
 		a.fixRBACDefaults(),
 		a.fixThrottle(),
 		a.fixRevert(),

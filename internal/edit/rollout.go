@@ -9,5 +9,5 @@ type Rollout struct {
 
 // Args returns the arguments of the command that makes the edit.
 func (r *Rollout) Args() []string {
-	return []string{"fix", "restart", r.Resource + "/" + r.Name, "-n", r.Namespace}
+	return []string{"fix", "restart-workload", r.Resource + "/" + r.Name, "-n", r.Namespace}
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-func (a *app) fixRestart() *cobra.Command {
+func (a *app) fixRestartWorkload() *cobra.Command {
 	var f editFlags
 	cmd := &cobra.Command{
-		Use:   "restart RESOURCE/NAME",
+		Use:   "restart-workload RESOURCE/NAME",
 		Short: "Replace the pods of a workload, and verify the rollout",
 		Long: `Restart a Deployment, DaemonSet or StatefulSet as kubectl rollout restart does.
 The rollout is verified, and rolled back on failure, as by ktriage fix object.
 
 ` + editExitCodes,
-		Example:           `  ktriage fix restart daemonset/kube-proxy -n kube-system`,
+		Example:           `  ktriage fix restart-workload daemonset/kube-proxy -n kube-system`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			resource, name, _ := strings.Cut(strings.Join(args, ""), "/")
