@@ -88,7 +88,7 @@ func TestStepsFitTheFault(t *testing.T) {
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
-		{"kcm-controller-forbidden", `^: kubectl create clusterrolebinding system:controller:replicaset-controller `, "certs"},
+		{"kcm-controller-forbidden", `^: ktriage fix rbac-defaults system:controller:replicaset-controller\n`, "certs"},
 		{"scheduler-forbidden", `: ktriage fix restart-component kube-apiserver --ssh=cp-1\n`, "certs"}, // it has no access reviews to say which binding is gone
 		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
 		{"kubeadm/kubeconfig-path", `^cp-1: ktriage fix manifest kube-controller-manager --set-flag kubeconfig=/etc/kubernetes/controller-manager.conf\n`, "vi "},
@@ -97,7 +97,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"node/node-certs-expired", `^cp-1: ktriage fix credentials --renew\n`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
 		{"webhook-no-endpoints", `^: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: \n: ktriage doctor --wait`, "edit "}, // it rejects its own pods
-		{"kubeadm/webhook-uninstalled-probed", `^: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: \n: ktriage doctor --wait`, "edit "},
+		{"kubeadm/webhook-uninstalled-probed", `^: ktriage fix object \S+ --delete\n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
 		{"chronic/scheduler-port-taken", `--wait 5m --wait-for host-port-taken`, "--despite"},
