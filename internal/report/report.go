@@ -135,11 +135,6 @@ type Reached struct {
 // It has the worst status among them: a slow disk that makes the API
 // server fail is critical. The cause's own status is in the findings.
 type Problem struct {
-	// ID is eight hexadecimal digits of a digest of the identity. It is unique in a report. Older reports have none.
-	ID string `json:"id,omitempty"`
-	// Identity is the cause and the thing that owns it. It stays the same from run to run. Older reports have none.
-	Identity Identity `json:"identity,omitzero"`
-
 	Check     checks.ID            `json:"check"`
 	Component collectors.Component `json:"component"`
 	Target    collectors.Target    `json:"target"`
@@ -147,6 +142,10 @@ type Problem struct {
 	Summary   string               `json:"summary"`
 	checks.Description
 	Evidence []checks.Evidence `json:"evidence"`
+	// ID is eight hexadecimal digits of a digest of the identity. It is unique in a report. Older reports have none.
+	ID string `json:"id,omitempty"`
+	// Identity is the cause and the thing that owns it. It stays the same from run to run. Older reports have none.
+	Identity Identity `json:"identity,omitzero"`
 	// State is "ongoing", "recurring", "undated" or "ended". Older reports have none.
 	State       condition.Phase `json:"state,omitempty"`
 	StateReason string          `json:"stateReason,omitempty"`

@@ -63,6 +63,9 @@ func schema(t *testing.T, closed bool) []byte {
 			if of == reflect.TypeFor[condition.Change]() {
 				return "SettingDifference"
 			}
+			if of == reflect.TypeFor[report.Identity]() {
+				return "ProblemIdentity" // Identity is that of a cluster
+			}
 			if of == reflect.TypeFor[edit.Tool]() {
 				return "OwnerTool" // Tool is ktriage itself
 			}

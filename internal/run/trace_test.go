@@ -25,7 +25,7 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 	for name, want := range map[string]string{
 		"limitrange-default":  "kubectl -n shop edit limitrange defaults && kubectl -n shop rollout restart deployment/checkout",
 		"policy-mutates-pods": "kubectl edit mutatingadmissionpolicy arm-pool && kubectl -n shop rollout restart deployment/checkout",
-		"pending-cordoned":    "kubectl uncordon worker-1 worker-2 worker-3 worker-4 worker-5", // a capture without the running pods
+		"pending-cordoned":    "fix nodes worker-1 worker-2 worker-3 worker-4 worker-5", // a capture without the running pods
 	} {
 		stage := newStage(t, name)
 		s := stage.spec()
@@ -34,7 +34,13 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 		if strings.Contains(root.Summary, "control-plane") {
 			t.Errorf("%s: %s", name, root.Summary)
 		}
-		if rs := root.Remedies; !root.OwnRemediesOnly || len(rs) != 2 || !strings.HasPrefix(rs[0].Command, want) || rs[1].Role != checks.Verify {
+		commandOf := func(r checks.Remedy) string {
+			if r.Action != nil {
+				return strings.Join(r.Action.Args(), " ")
+			}
+			return r.Command
+		}
+		if rs := root.Remedies; !root.OwnRemediesOnly || len(rs) != 2 || !strings.HasPrefix(commandOf(rs[0]), want) || rs[1].Role != checks.Verify {
 			t.Errorf("%s: got %+v, want %q and its verification", name, rs, want)
 		}
 	}

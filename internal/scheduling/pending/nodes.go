@@ -2,6 +2,7 @@ package pending
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 	"time"
 
@@ -110,21 +111,24 @@ func (x Group) reopening(proved fit.Change) (Change, bool) {
 	if len(names) == 1 {
 		return Change{}, false
 	}
+	left := 0
+	nodes := "nodes " + checks.List(names, 3)
+	if len(names) == len(proved.Edits) && proved.Left > 0 {
+		left = proved.Left
+		nodes += stillPending(left)
+	}
 	var c Change
-	if list := checks.List(names, 3); first.Kind == fit.Uncordon {
-		c = x.nodeEditor.uncordon("uncordon nodes "+list, names...)
+	if first.Kind == fit.Uncordon {
+		c = x.nodeEditor.uncordon("uncordon "+nodes, names...)
 	} else {
-		c = x.nodeEditor.untaint("remove taint "+first.Taint.Key+" from nodes "+list, *first.Taint, names...)
+		c = x.nodeEditor.untaint("remove taint "+first.Taint.Key+" from "+nodes, *first.Taint, names...)
 		c = c.unless(meantToRepel)
 	}
 	c.Harm = proved.Harm
 	c.Node = proved.Node
 	c.Nodes = proved.Nodes
 	c.Edits = proved.Edits
-	if len(names) == len(proved.Edits) && proved.Left > 0 {
-		c.Left = proved.Left
-		c.Summary += stillPending(proved.Left)
-	}
+	c.Left = left
 	return c, true
 }
 
@@ -189,8 +193,8 @@ func lastWritten(node *corev1.Node, field string) (newest time.Time) {
 	return newest
 }
 
-// editsSameNodes reports whether two changes reopen the same nodes, which their summaries name.
+// editsSameNodes reports whether two changes make the same edit on the same nodes.
 func (c Change) editsSameNodes(other Change) bool {
 	reopens := c.Edits[0].Kind == fit.Uncordon || c.Edits[0].Kind == fit.RemoveTaint
-	return reopens && c.Summary == other.Summary
+	return reopens && len(c.repair) > 0 && reflect.DeepEqual(c.repair, other.repair)
 }
