@@ -46,7 +46,7 @@ check:
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
-	$(GO) test $(TESTFLAGS) $(if $(ALL_TIERS),-timeout 30m -p 3,-short $(LIGHT)) ./internal/integration ./...
+	$(GO) test -timeout 30m $(TESTFLAGS) $(if $(ALL_TIERS),-p 3,-short $(LIGHT)) ./internal/integration ./...
 
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long

@@ -46,6 +46,7 @@ func TestScripts(t *testing.T) {
 			"control-plane": controlPlane,
 			"change":        change,
 			"revert-id":     revertID,
+			"capture-id":    captureID,
 		},
 	})
 }

@@ -50,9 +50,14 @@ func change(ts *testscript.TestScript, _ bool, args []string) {
 
 // revertID sets $ID from the first ktriage fix revert in the last command's output.
 func revertID(ts *testscript.TestScript, _ bool, _ []string) {
-	found := regexp.MustCompile(`ktriage fix revert ([0-9a-f]{6})\b`).FindStringSubmatch(ts.ReadFile("stdout"))
+	captureID(ts, false, []string{`ktriage fix revert ([0-9a-f]{6})\b`})
+}
+
+// captureID sets $ID to the group of a regular expression in the last command's output: capture-id REGEXP.
+func captureID(ts *testscript.TestScript, _ bool, args []string) {
+	found := regexp.MustCompile(args[0]).FindStringSubmatch(ts.ReadFile("stdout"))
 	if found == nil {
-		ts.Fatalf("no revert was printed")
+		ts.Fatalf("nothing matches %s", args[0])
 	}
 	ts.Setenv("ID", found[1])
 }

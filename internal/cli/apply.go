@@ -68,6 +68,11 @@ error.`,
 }
 
 func (a *app) carryOut(cmd *cobra.Command, s *maintain.Session, p *remediate.Plan, resume bool) error {
+	if a.step.OnRecipePlan != nil {
+		if err := a.step.OnRecipePlan(s.PlanFile(p)); err != nil {
+			return refused(err)
+		}
+	}
 	if err := s.Apply(cmd.Context(), p, resume); err != nil {
 		return refused(err)
 	}

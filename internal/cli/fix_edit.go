@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -64,6 +66,7 @@ type editFlags struct {
 	hosts   []string // of --ssh
 	peer    string   // this host, as the near end of --ssh names it
 	nearEnd *remoteedit.NearEnd
+	editID  string // chosen by a plan
 
 	continueUnverified bool
 	skip               []exercise.Name
@@ -76,6 +79,17 @@ func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
 	fs.DurationVar(&f.timeout, "timeout", txn.DefaultTimeout, "how long to wait for the edit to take effect before restoring")
 	_ = fs.SetAnnotation("timeout", notASetting, []string{"true"})
+	fs.Func(sequence.EditIDFlag, "the `ID` that a plan has chosen for the edit", f.setEditID)
+	_ = fs.MarkHidden(sequence.EditIDFlag)
+}
+
+// setEditID accepts only what is safe as the name of a file.
+func (f *editFlags) setEditID(id string) error {
+	if strings.Trim(id, "0123456789abcdef-") != "" {
+		return errors.New("want hexadecimal digits and hyphens")
+	}
+	f.editID = id
+	return nil
 }
 
 var changeUsage = map[edit.Op]string{
@@ -120,6 +134,8 @@ func (f *editFlags) addChanges(fs *pflag.FlagSet, ops ...edit.Op) {
 
 func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
 	r := txn.Runner{Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
+	r.ID = f.editID
+	r.OnUnverified = a.step.OnUnverified
 	switch {
 	case f.yes:
 	case f.peer != "":

@@ -115,11 +115,13 @@ func (a *app) listReverts(f *editFlags, all []run.Revert) error {
 	return revertview.List(a.screen(), changes).Print(a.Stdout)
 }
 
+var errNoChange = errors.New("no change has the ID")
+
 func chooseRevert(all []run.Revert, id string) (run.Revert, error) {
 	i := slices.IndexFunc(all, func(r run.Revert) bool { return r.ID == id })
 	switch {
 	case i < 0:
-		return run.Revert{}, usererr.Hint(fmt.Errorf("no change has the ID %q: it was taken back or changed again, or this run cannot see it", id),
+		return run.Revert{}, usererr.Hint(fmt.Errorf("%w %q: it was taken back or changed again, or this run cannot see it", errNoChange, id),
 			"ktriage fix revert without an ID lists the present changes; for a file in a report from another machine, add --baseline with a healthy report")
 	case all[i].IsUnsafe():
 		return run.Revert{}, fmt.Errorf("change %s is not taken back: %s", id, all[i].Unsafe)
@@ -166,6 +168,9 @@ func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {
 	}
 	if len(hosts) == 0 && !isLocal {
 		return edited(usererr.Hint(fmt.Errorf("change %s is on %s, which this run has not reached", r.ID, checks.List(unreached, 7)), "run "+a.revertCommand(f, r)))
+	}
+	if len(unreached) > 0 && a.isStep() {
+		return edited(fmt.Errorf("change %s is also on %s, which this run has not reached", r.ID, checks.List(unreached, 7)))
 	}
 	if len(unreached) > 0 {
 		a.Note("the change stays on %s, which this run has not reached", checks.List(unreached, 7))

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -83,7 +84,11 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 	for _, name := range f.skip {
 		args = append(args, "--skip-exercise="+string(name))
 	}
+	if f.editID != "" {
+		args = append(args, "--"+sequence.EditIDFlag+"="+f.editID)
+	}
 	remote.Name, remote.Args = "fix "+cmd.Name(), args
+	remote.OnUnverified = a.step.OnUnverified
 	policy := remoteedit.Ask
 	switch {
 	case f.continueUnverified:

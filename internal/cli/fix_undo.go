@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -21,12 +22,14 @@ import (
 func (a *app) fixUndo() *cobra.Command {
 	var f editFlags
 	var list, keep bool
+	var scope string
 	cmd := &cobra.Command{
 		Use:   "undo [ID]",
-		Short: "Undo an edit, or end an unfinished one",
+		Short: "Undo an edit or a plan, or end an unfinished one",
 		Long: `Show the diff back to what an edit replaced, ask, restore it and verify. Without
 an ID, take the newest unfinished edit, or else the newest edit. A file or
-object that has changed since the edit is refused.
+object that has changed since the edit is refused. The ID of a plan undoes all
+its edits, the last one first.
 
 ` + editExitCodes,
 		Example: `  ktriage fix undo --list
@@ -38,16 +41,34 @@ object that has changed since the edit is refused.
 			if len(args) > 1 || list && (keep || len(args) > 0) {
 				return usererr.Usagef("expected at most one ID, or --list alone")
 			}
-			return a.onNodes(cmd, &f, remoteedit.Command{Args: args}, func(ctx context.Context) error {
-				all := a.journaled(&f)
+			plan, err := a.findPlan(&f, args)
+			if err != nil {
+				return edited(err)
+			}
+			if plan != nil {
+				return a.undoPlan(cmd, &f, plan, keep)
+			}
+			remote := remoteedit.Command{Args: args}
+			if scope != "" {
+				remote.Args = append(slices.Clone(args), "--"+sequence.ScopeFlag+"="+scope)
+			}
+			return a.onNodes(cmd, &f, remote, func(ctx context.Context) error {
+				all := inScope(a.journaled(&f), sequence.Scope(scope))
 				if list {
-					return a.listEdits(all)
+					return errors.Join(a.listEdits(all), a.listPlans(&f))
 				}
 				e, err := chooseEdit(all, args)
 				if err != nil {
 					return err
 				}
 				r := a.runner(&f, e.dir)
+				if sequence.Scope(scope) == sequence.InEffect && !e.Stage.InEffect() {
+					fmt.Fprintf(a.Stdout, "edit %s is already %s\n", e.ID, e.Stage)
+					if f.nearEnd != nil {
+						f.nearEnd.Verified()
+					}
+					return nil
+				}
 				if keep {
 					return r.Keep(e.Entry)
 				}
@@ -64,7 +85,15 @@ object that has changed since the edit is refused.
 	f.addNodes(cmd.Flags())
 	cmd.Flags().BoolVar(&list, "list", false, "list the edits")
 	cmd.Flags().BoolVar(&keep, "keep", false, "end an unfinished edit, and leave the file or object as it is")
+	cmd.Flags().StringVar(&scope, sequence.ScopeFlag, "", "for a plan: undo the edit only if it is in this `scope`")
+	_ = cmd.Flags().MarkHidden(sequence.ScopeFlag)
 	return cmd
+}
+
+// inScope leaves out the edits that a plan's undo must not find. It keeps those that are undone, so that the plan can tell
+// them from an edit that is missing.
+func inScope(all []journaledEdit, scope sequence.Scope) []journaledEdit {
+	return slices.DeleteFunc(all, func(e journaledEdit) bool { return scope == sequence.Unfinished && !e.Stage.Unfinished() })
 }
 
 type journaledEdit struct {

@@ -63,7 +63,7 @@ func (a *app) recipeHelp(cmd *cobra.Command, r *remediate.Recipe) string {
 	}
 	a.writeFlags(&b, cmd, func(f *pflag.Flag) bool {
 		mine, claimed := applies[f.Name]
-		return mine || !claimed
+		return (mine || !claimed) && !isOfDialogue(f)
 	})
 	return b.String()
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
@@ -30,6 +31,7 @@ type Invocation struct {
 	Args           []string // with the program's name
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
+	StdinTTY       bool
 	StdoutTTY      bool
 	StderrTTY      bool
 	Getenv         func(string) string
@@ -47,7 +49,7 @@ func Terminal() Invocation {
 	return Invocation{
 		Args: os.Args, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTTY: term.IsTerminal(int(os.Stdout.Fd())), StderrTTY: term.IsTerminal(int(os.Stderr.Fd())),
-		Getenv: os.Getenv, Now: time.Now, ownsProcess: true,
+		StdinTTY: term.IsTerminal(int(os.Stdin.Fd())), Getenv: os.Getenv, Now: time.Now, ownsProcess: true,
 	}
 }
 
@@ -98,6 +100,7 @@ type app struct {
 	setBy map[string]string // by flag name: the flag, variable or line that set it
 
 	failure *access.Failure // see lacksAccess
+	step    sequence.Call   // set if the command runs as a step of a plan
 
 	unregisterPatterns func()
 }

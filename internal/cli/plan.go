@@ -43,16 +43,11 @@ Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 				}
 				return a.preview(cmd.Context(), &f, r)
 			}
-			s, err := maintain.NewSession(cmd.Context(), a.Env, f.source.options(), f.stateDir)
+			s, p, err := a.planRecipe(cmd, &f, r)
 			if err != nil {
 				return err
 			}
 			defer s.Close()
-			s.Verbose = f.verbose
-			p, err := f.plan(cmd.Context(), s, r)
-			if err != nil {
-				return err
-			}
 			if out == "-" {
 				b, err := maintain.PlanJSON(p)
 				if err != nil {

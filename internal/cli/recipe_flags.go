@@ -63,6 +63,7 @@ func (f *recipeFlags) addOptions(fs *pflag.FlagSet) {
 	fs.Var(durationValue{&o.Keep}, "keep", "how much history a compaction leaves (default "+remediate.DefaultKeep.String()+")")
 	fs.BoolVar(&o.Aggressive, "aggressive", false, "compact all history: every watch and paged list restarts")
 	fs.StringVar(&o.Window, "window", "", "when a step may begin, in UTC: `01:00-05:00`, or sat,sun 22:00-04:00")
+	_ = fs.SetAnnotation("window", notASetting, []string{"true"})
 	fs.Var(durationValue{&o.MinInterval}, "min-interval", "skip members that were defragmented more recently")
 	fs.Var(durationValue{&o.MaxStall}, "max-stall", "refuse a step whose estimated pause is longer")
 	f.settle = fs.VarPF(durationValue{&o.Settle}, "settle", "", "minimum pause between members; etcd-nospace pauses only if this is set")

@@ -127,7 +127,7 @@ func (p *person) starts(now func() time.Time, args ...string) <-chan any {
 				ended <- r
 			}
 		}()
-		ended <- Main(Invocation{Args: append([]string{"ktriage"}, args...), Stdin: p.tty, Stdout: p.tty, Stderr: p.tty, StdoutTTY: true, StderrTTY: true,
+		ended <- Main(Invocation{Args: append([]string{"ktriage"}, args...), Stdin: p.tty, Stdout: p.tty, Stderr: p.tty, StdinTTY: true, StdoutTTY: true, StderrTTY: true,
 			Getenv: func(string) string { return "" }, Now: now})
 	}()
 	return ended

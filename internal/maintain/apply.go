@@ -15,6 +15,9 @@ import (
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
+// ErrCarriedOut says that a plan's journal has all its steps.
+var ErrCarriedOut = errors.New("the plan was carried out already")
+
 // newRun prepares the read-only part of a run, from where the plan's journal stands.
 func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.Record, resume bool) (*remediate.Run, error) {
 	recipe, ok := remediate.Find(p.Recipe)
@@ -32,7 +35,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	standing := remediate.Stands(records)
 	switch started := len(standing.Open) > 0; {
 	case standing.Ended:
-		return nil, fmt.Errorf("the plan was carried out already (see %s): make a new one", journal)
+		return nil, fmt.Errorf("%w (see %s): make a new one", ErrCarriedOut, journal)
 	case started && !resume:
 		return nil, &remediate.Refusal{Err: fmt.Errorf("the plan was started before (see %s)", journal), Hint: "add --resume to continue it"}
 	case started:
@@ -104,7 +107,7 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	if err := s.prepareFiles(p); err != nil {
 		return err
 	}
-	s.Note("plan saved as %s", s.planFile(p))
+	s.Note("plan saved as %s", s.PlanFile(p))
 	s.Note("journal %s; locked by %s", file.Name(), lock.Kinds())
 
 	run.Do, run.Lock = act, lock
@@ -115,7 +118,7 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	s.leaveEvent(ctx, kube, p, remediate.Account(p, records), err)
 	if h := new(remediate.Halt); errors.As(err, &h) && (h.Touched || h.Unsure) {
 		s.Note("%s", s.describeState(ctx, p.Recipe))
-		hint := "fix the cause, then make a new plan or continue with: ktriage apply --resume " + command.Quote(s.planFile(p))
+		hint := "fix the cause, then make a new plan or continue with: ktriage apply --resume " + command.Quote(s.PlanFile(p))
 		if s.HostRoot != "" {
 			hint += " --host-root " + command.Quote(s.HostRoot)
 		}
@@ -141,7 +144,7 @@ func (s *Session) prepareFiles(p *remediate.Plan) error {
 			return err
 		}
 	}
-	if err := SavePlan(s.planFile(p), p); err != nil {
+	if err := SavePlan(s.PlanFile(p), p); err != nil {
 		return fmt.Errorf("save plan: %w", err)
 	}
 	return nil

@@ -132,6 +132,9 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 		}
 	}
 	p, err := r.Make(snap, o, "ktriage "+s.Version)
+	if err != nil && s.needsExec(r, snap) {
+		return nil, &NeedsExec{Cause: err}
+	}
 	if err != nil && r == &remediate.SaveSnapshot {
 		err = s.explainNoSnapshot(snap, err)
 	}

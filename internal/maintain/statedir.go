@@ -13,8 +13,8 @@ import (
 
 func (s *Session) journalDir() string { return filepath.Join(s.StateDir, "journal") }
 
-// planFile is where a plan is kept beside its journal, for --resume.
-func (s *Session) planFile(p *remediate.Plan) string {
+// PlanFile is where a plan is kept beside its journal, for --resume.
+func (s *Session) PlanFile(p *remediate.Plan) string {
 	return filepath.Join(s.journalDir(), p.Digest+".plan.json")
 }
 

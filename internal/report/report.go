@@ -205,6 +205,10 @@ type Problem struct {
 	Chosen []Remedy `json:"steps,omitempty"`
 	// Proposals are the repairs that were considered, by what evidence, and why each was or was not chosen.
 	Proposals []Proposal `json:"proposals,omitempty"`
+	// Plans are the repairs among the steps that ktriage fix can apply. Only a live report has them.
+	Plans []Plan `json:"plans,omitempty"`
+	// FixCommand applies the plan, or offers the choice if there are several. It exits with 0 only if the problem is gone.
+	FixCommand string `json:"fixCommand,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.
 	NoRepair string `json:"noRepair,omitempty"`
 	Doc      string `json:"doc"` // the command that shows the rule's page

@@ -118,6 +118,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	j.UpgradeTo = d.UpgradeTo
 	j.listsReverts = d.listsReverts
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0
+	j.viewFlags = d.ViewFlags()
 	if d.RecallOnly {
 		j.Memory = Recalls
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/lookback"
@@ -45,6 +46,8 @@ type Job struct {
 	MayFinishEarly bool
 	// UpgradeTo, unless it is 0, makes the report one on the upgrade to that minor version.
 	UpgradeTo int
+
+	viewFlags command.Args // see [DoctorOptions.ViewFlags]
 
 	recorder *capture.Recorder
 	edits    []*journal.Entry
@@ -156,6 +159,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	rep := spec.report(ctx, doc)
 	rep.FinishedEarly, rep.NotRun = own.FinishedEarly, judge.CountNotRun(result.Findings)
 	if o.Meta == nil {
+		rep.AddPlans(report.Site{Connection: env.Connection, ViewFlags: j.viewFlags, LocalNode: localNodeOf(own)})
 		env.remember(ctx, memory, j, rep, filecopy.Read(result.Viewpoints()))
 	}
 	if m.Episode != nil {

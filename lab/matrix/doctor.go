@@ -67,6 +67,13 @@ type Problem struct {
 	Symptoms   []Finding `json:"symptoms"`
 	Remedies   []Remedy  `json:"remedies"`
 	Steps      []Remedy  `json:"steps"`
+	Plans      []Plan    `json:"plans,omitempty"`
+}
+
+// A Plan is a command that applies some of a problem's steps, given by their indexes.
+type Plan struct {
+	Steps   []int  `json:"steps"`
+	Command string `json:"command"`
 }
 
 // Finding is one check's verdict on one target.

@@ -102,3 +102,15 @@ func machinesOf(step matrix.Remedy, nodes []kubeadm.Machine) ([]string, error) {
 	}
 	return names, nil
 }
+
+// withPlanCommand replaces the first lines with the one command that the report prints for them, if it has one.
+func withPlanCommand(problem matrix.Problem, lines []Line) []Line {
+	for _, plan := range problem.Plans {
+		n := len(plan.Steps)
+		isLineOf := func(step int, line Line) bool { return step < len(problem.Steps) && problem.Steps[step].Command == line.Command }
+		if n > 0 && n <= len(lines) && slices.EqualFunc(plan.Steps, lines[:n], isLineOf) {
+			return append([]Line{{lines[0].Machine, plan.Command}}, lines[n:]...)
+		}
+	}
+	return lines
+}

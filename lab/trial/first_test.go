@@ -70,3 +70,18 @@ func TestOpensEditor(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanCommandReplacesOnlyItsOwnSteps(t *testing.T) {
+	problem := matrix.Problem{
+		Steps: []matrix.Remedy{{Command: "look"}, {Command: "one"}, {Command: "two"}, {Command: "by hand"}},
+		Plans: []matrix.Plan{{Steps: []int{1, 2}, Command: "plan"}},
+	}
+	got := withPlanCommand(problem, []Line{{"", "one"}, {"", "two"}, {"cp-1", "by hand"}})
+	if want := []Line{{"", "plan"}, {"cp-1", "by hand"}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	other := []Line{{"", "one"}, {"", "by hand"}}
+	if got := withPlanCommand(problem, other); !slices.Equal(got, other) {
+		t.Errorf("got %v, want %v", got, other)
+	}
+}

@@ -153,7 +153,7 @@ func (p *play) paste(ctx context.Context, problem matrix.Problem, lines []Line) 
 	}
 	round := &p.outcome.Rounds[len(p.outcome.Rounds)-1]
 	var all []Pasted
-	for _, line := range lines {
+	for _, line := range withPlanCommand(problem, lines) {
 		pasted, err := p.Scene.Paste(ctx, p.access, line)
 		if err != nil {
 			return nil, err

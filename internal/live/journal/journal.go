@@ -103,7 +103,7 @@ type Dir string
 // Entries returns the edits, oldest first. It returns those that it could read even with an error.
 func (d Dir) Entries() ([]*Entry, error) {
 	// An edit may begin or end during the listing.
-	running := []string{d.holder(), ""}
+	running := []string{d.Holder(), ""}
 	files, err := os.ReadDir(string(d))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -128,7 +128,7 @@ func (d Dir) Entries() ([]*Entry, error) {
 		}
 		all = append(all, e)
 	}
-	running[1] = d.holder()
+	running[1] = d.Holder()
 	for _, e := range all {
 		e.Running = e.Stage.Unfinished() && slices.Contains(running, e.ID)
 	}
@@ -172,7 +172,7 @@ func (d Dir) Lock(id string) (unlock func(), err error) {
 	for try := 0; !tryLock(f, true); try++ {
 		if try == 10 {
 			f.Close()
-			return nil, fmt.Errorf("another edit (%s) is running", d.holder())
+			return nil, fmt.Errorf("another edit (%s) is running", d.Holder())
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -183,8 +183,8 @@ func (d Dir) Lock(id string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// holder returns the ID of the running edit, or "".
-func (d Dir) holder() string {
+// Holder returns the ID of the running edit, or "".
+func (d Dir) Holder() string {
 	f, err := os.Open(filepath.Join(string(d), "lock"))
 	if err != nil {
 		return ""

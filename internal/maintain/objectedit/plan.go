@@ -84,7 +84,7 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	case now != nil && changes[0].Op == edit.Create:
 		return nil, fmt.Errorf("%s exists: %w", label, txn.ErrChanged)
 	case now == nil && changes[0].Op != edit.Create:
-		return nil, fmt.Errorf("%s does not exist", label)
+		return nil, fmt.Errorf("%s %w", label, txn.ErrAbsent)
 	case meta(now).GetDeletionTimestamp() != nil:
 		return nil, fmt.Errorf("%s is being deleted, so an edit could not be undone", label)
 	}
@@ -121,6 +121,8 @@ func (c *Cluster) change(ctx context.Context, x *object, changes []edit.Change, 
 		switch {
 		case err != nil:
 			return err
+		case equal(next, doc) && !isRevert && len(changes) > 1:
+			return fmt.Errorf("--%s %s: %w", ch.Op, ch.Name, txn.ErrPartNoChange)
 		case equal(next, doc) && !isRevert:
 			return fmt.Errorf("--%s %s: %w", ch.Op, ch.Name, txn.ErrNoChange)
 		case !equal(next, doc) && slices.Contains([]edit.Op{edit.Set, edit.Remove, edit.Append}, ch.Op):

@@ -29,6 +29,12 @@ const PeerFlag = "ssh-host"
 // ExitNothing is the far end's exit code if there is nothing to do on the node.
 const ExitNothing = 6
 
+// HostHeading begins the line that precedes a node's output.
+const HostHeading = "== "
+
+// ErrNothingToDo says that every node has exited with [ExitNothing].
+var ErrNothingToDo = errors.New("there was nothing to do")
+
 // The far end's exit codes for an edit that changed nothing.
 const exitRefused, exitUsage = 4, 64
 
@@ -111,8 +117,7 @@ func (p Policy) allows(ctx context.Context, c console.Console, host, next string
 	if p != Ask {
 		return p == Continue
 	}
-	c.Note("the change is not verified on %s; go on to %s all the same?", host, next)
-	return c.Confirm(ctx)
+	return c.Decide(ctx, fmt.Sprintf("the change is not verified on %s; go on to %s all the same?", host, next))
 }
 
 // A Command is what each node runs.
@@ -120,6 +125,9 @@ type Command struct {
 	Name string   // such as "fix manifest"
 	Args []string // sudo logs these
 	Edit []string // the arguments that describe the edit, which go on standard input
+
+	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
+	OnUnverified func()
 }
 
 // Run runs a command on each host in turn, and stops at the first that fails.
@@ -129,7 +137,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
 	var done, skipped, unverified []string
 	for i, host := range hosts {
-		fmt.Fprintf(c.Stdout, "== %s\n", host)
+		fmt.Fprintln(c.Stdout, HostHeading+host)
 		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
 		started, isVerified := false, false
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
@@ -155,6 +163,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 				continue
 			}
 			unverified = append(unverified, host)
+			if command.OnUnverified != nil {
+				command.OnUnverified()
+			}
 			if rest := hosts[i+1:]; len(rest) == 0 || policy.allows(ctx, c, host, rest[0]) {
 				continue
 			}
@@ -176,7 +187,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 		return err
 	}
 	if len(done) == 0 {
-		return fmt.Errorf("there was nothing to do on %s", strings.Join(hosts, ", "))
+		return fmt.Errorf("%w on %s", ErrNothingToDo, strings.Join(hosts, ", "))
 	}
 	if len(hosts) > 1 && !readOnly {
 		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))

@@ -96,9 +96,13 @@ type Preview struct {
 // Errors that leave the target as it was.
 var (
 	ErrNoChange     = errors.New("the edit would change nothing")
+	ErrAbsent       = errors.New("does not exist")
 	ErrChanged      = errors.New("changed by someone else since it was read")
 	ErrNotConfirmed = errors.New("not confirmed: nothing was changed")
 )
+
+// ErrPartNoChange is ErrNoChange for one of an edit's several changes. The others may still be needed.
+var ErrPartNoChange = fmt.Errorf("%w", ErrNoChange)
 
 // A Failure is an error after the target was written to. Every other error has changed nothing.
 type Failure struct {
@@ -133,8 +137,10 @@ type Runner struct {
 	Timeout time.Duration // of each verification
 	// UndoFlags are appended to printed undo commands, as " --ssh=cp-1".
 	UndoFlags string
-	// OnVerified, if set, is called when an edit or undo has been verified.
-	OnVerified func()
+	// OnVerified, if set, is called when an edit or undo has been verified, and OnUnverified when it is kept without that.
+	OnVerified, OnUnverified func()
+	// ID, if set, is that of the next edit. A plan chooses it beforehand, so that it finds the edit after a crash.
+	ID string
 }
 
 // Run makes the edit that e describes with its Kind, Target, Scope, Items and Data.
@@ -142,7 +148,10 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if err := r.Admit(e); err != nil {
 		return err
 	}
-	e.ID = r.Journal.NewID()
+	e.ID = cmp.Or(r.ID, r.Journal.NewID())
+	if _, err := os.Lstat(r.Journal.File(e.ID)); err == nil {
+		return fmt.Errorf("there is an edit with the ID %s already", e.ID)
+	}
 	unlock, err := r.agree(ctx, e, t, Forward)
 	if unlock == nil {
 		return err
@@ -200,13 +209,16 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	return nil
 }
 
+// UndoLead begins the line that has the undo command of a reversible edit.
+const UndoLead = "to undo it"
+
 // printUndo prints the undo command, after what it cannot do.
 func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
 	if why := whyFinal(t); why != "" {
 		fmt.Fprintf(r.Console.Stdout, "it cannot be undone: %s\n", clean(why))
 		return
 	}
-	lead := "to undo it"
+	lead := UndoLead
 	if limiter, ok := t.(UndoLimiter); ok {
 		if limit := limiter.UndoLimit(ctx); limit != "" {
 			lead = clean(limit) + "\nto try an undo anyway"
@@ -225,6 +237,9 @@ func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverif
 		}
 		for _, reason := range unverified.Reasons {
 			outcome += separator + clean(reason)
+		}
+		if r.OnUnverified != nil {
+			r.OnUnverified()
 		}
 	} else if r.OnVerified != nil {
 		r.OnVerified()

@@ -71,7 +71,7 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 		}
 		s.Rows.add(Time, stages(p)...)
 	}
-	s.Rows.addSteps(p)
+	s.Rows.addSteps(p, depth)
 	if depth > Brief {
 		s.Rows.addDetails(p, depth)
 	} else {

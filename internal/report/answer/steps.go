@@ -11,29 +11,39 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// Steps returns only the rows that say what to do about a problem.
+// Steps returns only the rows that say what to do about a problem. Each step has its own command.
 func Steps(p report.Problem) Rows {
 	rows := Rows{}
-	rows.addSteps(p)
+	rows.addSteps(p, Full)
 	return rows
 }
 
-func (rows Rows) addSteps(p report.Problem) {
+func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	steps, topic := p.Steps(), Next
+	isShort := depth == Brief && startsWithPlan(p)
 	if last := len(steps) - 1; last >= 0 && steps[last].Role == checks.Verify {
-		rows.add(Verify, verifyLine(steps[last]))
+		if !isShort || hasCommandByHand(p) {
+			rows.add(Verify, verifyLine(steps[last]))
+		}
 		steps = steps[:last]
 	}
 	if slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.Role.Or(s.Risk) == checks.Repair }) {
 		topic = Fix
 	}
+	var lines []Line
 	for i, step := range steps {
 		line := OfStep(step)
 		if len(steps) > 1 {
 			line.Number = i + 1
 		}
-		rows.add(topic, line)
+		lines = append(lines, line)
 	}
+	if isShort {
+		lines = withFixCommand(lines, p)
+	} else if p.FixCommand != "" {
+		lines = append(lines, Line{Text: "ktriage can apply this, and then say whether the problem is gone:", Command: p.FixCommand})
+	}
+	rows.add(topic, lines...)
 	if p.NoRepair != "" {
 		rows.say(topic, "ktriage offers no repair, because "+p.NoRepair)
 	}

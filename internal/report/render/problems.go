@@ -50,6 +50,7 @@ type brief struct {
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	Steps      []report.Remedy     `json:"steps,omitempty"`
 	NoRepair   string              `json:"noRepair,omitempty"`
+	FixCommand string              `json:"fixCommand,omitempty"`
 }
 
 // Problems writes only the problems of a report as JSON, with their first steps.
@@ -88,7 +89,7 @@ func briefs(ps []report.Problem, most int) []brief {
 		for i := range steps {
 			steps[i].Parts = nil // they repeat the title
 		}
-		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, steps, p.NoRepair})
+		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, steps, p.NoRepair, p.FixCommand})
 	}
 	return out
 }

@@ -1,9 +1,7 @@
-// Package console writes notes and progress to standard error and asks for confirmation.
+// Package console writes notes and progress to standard error, and asks questions.
 package console
 
 import (
-	"bufio"
-	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -28,6 +26,8 @@ type Console struct {
 
 	// Relayed says that another ktriage, of any release, reads standard error. It expects errors in the form of notes.
 	Relayed bool
+	// Proxy, if set, answers the questions in place of the user.
+	Proxy Proxy
 }
 
 // notePrefix is how programs, and the near end of --ssh, recognise a note.
@@ -77,21 +77,4 @@ func (c *Console) printable(text string) string {
 		lines[i] = term.Clean(lines[i])
 	}
 	return strings.Join(lines, "\n")
-}
-
-// Confirm asks the user to type yes. An interrupt counts as no.
-func (c *Console) Confirm(ctx context.Context) bool {
-	fmt.Fprint(c.Stderr, "ktriage: type yes to do this: ")
-	answer := make(chan string, 1)
-	go func() { // ends with the input, or the program
-		line, _ := bufio.NewReader(c.Stdin).ReadString('\n')
-		answer <- line
-	}()
-	select {
-	case line := <-answer:
-		return strings.TrimSpace(line) == "yes" && ctx.Err() == nil
-	case <-ctx.Done():
-		fmt.Fprintln(c.Stderr)
-		return false
-	}
 }

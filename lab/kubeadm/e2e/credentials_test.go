@@ -79,9 +79,9 @@ func TestCredentials(t *testing.T) {
 			report, _ := run("ktriage doctor --last-healthy=false" + ssh) // it exits with 2
 			_, steps, _ := strings.Cut(report, "\nFix ")
 			steps, _, _ = strings.Cut(steps, "\nVerify ")
-			line := revertCommand.FindString(steps)
+			line := problemCommand.FindString(steps)
 			if line == "" {
-				t.Fatal("the first problem has no ktriage fix revert")
+				t.Fatal("the first problem has no plan")
 			}
 			out, err := run(line + " --yes")
 			must(t, err)

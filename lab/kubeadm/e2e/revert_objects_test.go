@@ -28,7 +28,7 @@ func TestRevertOfAddOnObjects(t *testing.T) {
 	hasInCorefile := func(text string) string { return system + "get configmap coredns -o yaml | grep -F '" + text + "'" }
 	ctx, node := t.Context(), up(t, kubeadm.Options{Nodes: 1}).Nodes[0]
 	must(t, node.Await(ctx, remembers+" doctor >/dev/null; ls /var/lib/ktriage/healthy/*.json"))
-	printed := regexp.MustCompile(`(?m)^\s+ktriage (fix (revert|object) .*)$`)
+	printed := regexp.MustCompile(`(?m)^\s+ktriage (fix --problem .*)$`)
 	for _, tt := range []struct{ name, program, fault, broken, healed string }{
 		{"a deleted Service, from the record", remembers, system + "delete service kube-dns", "true", "true"},
 		{"an argument, from the record", remembers, system + `patch deployment coredns --type=json -p '[{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"-wrong"}]'` + "\n" +

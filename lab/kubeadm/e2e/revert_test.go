@@ -23,7 +23,10 @@ mv /tmp/edited.yaml ` + apiServerManifest
 
 const apiServerManifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
-var revertCommand = regexp.MustCompile(`ktriage fix revert \w+.*`)
+var (
+	revertCommand  = regexp.MustCompile(`ktriage fix revert \w+.*`)
+	problemCommand = regexp.MustCompile(`ktriage fix --problem \w+.*`)
+)
 
 // TestRevert takes back two flags and a mount while the API is unusable, on the node and over SSH. It keeps the edit's third flag.
 func TestRevert(t *testing.T) {
@@ -41,7 +44,7 @@ func testRevert(t *testing.T, lab *kubeadm.Lab, m kubeadm.Machine, ssh string) {
 		return string(out), err
 	}
 	printed := func() string {
-		report, _ := remembering("ktriage doctor " + ssh) // it exits with 2
+		report, _ := remembering("ktriage doctor --full " + ssh) // it exits with 2
 		line := revertCommand.FindString(report)
 		if line == "" {
 			t.Fatal("doctor prints no ktriage fix revert")

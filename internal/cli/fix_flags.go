@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// ofDialogue marks the flags of fix that a recipe does not take.
+const ofDialogue = "ktriage.dev/of-dialogue"
+
+// fixFlags are the flags of fix itself.
+type fixFlags struct {
+	recipeFlags
+	problem, resume string
+	again           bool
+	wait            time.Duration
+
+	// These select what the diagnosis sees, as they do for doctor.
+	view     sourceFlags
+	node     nodeFlags
+	deep     bool
+	baseline string
+}
+
+// defaultWait covers the kubelet's and the controllers' usual delays after a repair.
+const defaultWait = 3 * time.Minute
+
+func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+	fs.StringVar(&f.problem, "problem", "", "repair only the problem with this `ID`, as a report prints it")
+	fs.StringVar(&f.resume, "resume", "", "continue the interrupted plan with this `ID`")
+	fs.BoolVar(&f.again, "again", false, "apply a plan even if it has just failed")
+	fs.DurationVar(&f.wait, "wait", defaultWait, "how long to wait for the problem to be gone after its plan")
+	fs.Bool("continue-unverified", false, "go on to the next node after a change that could not be verified")
+	fs.DurationVar(&f.view.Window, "sampling-window", 10*time.Second, "sampling window of each diagnosis, as --window of doctor")
+	fs.BoolVar(&f.view.Logs, "logs", false, "read the control-plane pods' logs; by default, only those that may explain a problem")
+	fs.BoolVar(&f.node.Only, "node", false, "check only this node, without the Kubernetes API")
+	fs.BoolVar(&f.deep, "deep", false, deepUsage)
+	fs.StringVar(&f.baseline, "baseline", "", "compare with this report or capture `FILE`, in place of the last healthy run")
+	f.view.addProbe(fs)
+	f.node.addSSH(fs)
+	fs.VisitAll(func(flag *pflag.Flag) {
+		flag.Annotations = map[string][]string{ofDialogue: {"true"}}
+		if flag.Name != "logs" {
+			flag.Annotations[notASetting] = []string{"true"}
+		}
+	})
+	all.AddFlagSet(fs)
+	f.view.flags = all
+	f.node.flags = all
+}
+
+// checkDialogue rejects the flags that a problem's plan would ignore.
+func (f *fixFlags) checkDialogue(cmd *cobra.Command) error {
+	namesID := cmd.Flags().Changed("problem") || cmd.Flags().Changed("resume")
+	switch name := changedFlag(cmd, isOnlyOfRecipe); {
+	case name != "":
+		return usererr.Usagef("--%s needs the name of a recipe; a problem's plan does not take it", name)
+	case namesID && (f.problem == "") == (f.resume == ""):
+		return usererr.Usagef("expected one ID, for either --problem or --resume")
+	case len(f.source.From) > 0:
+		return usererr.Usagef("--problem and --resume need a live cluster, not files")
+	case f.wait < 0:
+		return usererr.Usagef("--wait %s is negative", f.wait)
+	}
+	return nil
+}
+
+// changedFlag returns the name of a flag on the command line that matches, or "".
+func changedFlag(cmd *cobra.Command, matches func(*pflag.Flag) bool) (name string) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if matches(flag) {
+			name = flag.Name
+		}
+	})
+	return name
+}
+
+func isOfDialogue(flag *pflag.Flag) bool { return flag.Annotations[ofDialogue] != nil }
+
+func isOnlyOfRecipe(flag *pflag.Flag) bool {
+	options := pflag.NewFlagSet("", pflag.ContinueOnError)
+	new(recipeFlags).addOptions(options)
+	return options.Lookup(flag.Name) != nil && !slices.Contains(passedToSteps, flag.Name)
+}
+
+// diagnosisOptions returns those of a run of doctor that records nothing.
+func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
+	enabled, err := a.Config.Enabled(nil)
+	if err != nil {
+		return run.DoctorOptions{}, err
+	}
+	view := f.view.options()
+	source := f.source.options()
+	source.Timeout = time.Minute
+	source.Window = view.Window
+	source.WindowSet = f.view.flags.Changed("sampling-window")
+	source.Logs = view.Logs
+	source.NoFollowUp = view.NoFollowUp
+	source.Probe = view.Probe
+	f.node.Root = f.source.HostRoot
+	f.node.SSH.Deep = f.deep
+	d := run.DoctorOptions{
+		Source:     source,
+		Node:       f.node.options(),
+		Checks:     enabled,
+		Deep:       f.deep,
+		Baseline:   f.baseline,
+		RecallOnly: true,
+		Passes:     func(run.Outcome) bool { return true },
+	}
+	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
+		d.Journal = dir
+	}
+	return d, nil
+}

@@ -1,0 +1,58 @@
+package fixloop
+
+import (
+	"context"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/report/view/fixview"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// An operator implements [sequence.Operator] on the console.
+type operator struct{ *Loop }
+
+func (o operator) Begin(record *sequence.Record, step int) {
+	title := fixview.Title(record.Steps[step].Remedy)
+	if record.Stage == sequence.Undoing {
+		title = "Undo: " + title
+	}
+	o.print(func(s *layout.Screen) { s.Hang(fixview.Counter(step+1, len(record.Steps)), layout.Plain, title) })
+}
+
+func (o operator) End(record *sequence.Record, step int, output string) {
+	indent := strings.Repeat(" ", len(fixview.Counter(step+1, len(record.Steps))))
+	o.print(func(s *layout.Screen) {
+		for line := range strings.Lines(output) {
+			switch line = strings.TrimSuffix(line, "\n"); {
+			case strings.HasPrefix(line, txn.UndoLead+":"): // the plan has one command for that
+			case strings.HasPrefix(line, " "), strings.Contains(line, "ktriage "): // a list or a command
+				fixview.Output(s, indent, line)
+			default:
+				s.Hang(indent, layout.Plain, line)
+			}
+		}
+	})
+}
+
+func (o operator) Show(preview string) {
+	o.print(func(s *layout.Screen) { fixview.Output(s, "", preview) })
+}
+
+// Reconfirm needs no answer under --yes, which confirms the report's plan and not a preview.
+func (o operator) Reconfirm(ctx context.Context, preview string) bool {
+	o.draw(func(s *layout.Screen) {
+		s.Text(layout.Warning, "This step would replace something that the preview did not show:")
+		fixview.Output(s, "", preview)
+	})
+	return o.Yes || o.Console.Ask(ctx, "Continue?")
+}
+
+func (o operator) Decide(ctx context.Context, question string) bool {
+	if o.ContinueUnverified || !o.Interactive {
+		return o.ContinueUnverified
+	}
+	o.Console.EraseProgress()
+	return o.Console.Ask(ctx, layout.Capitalize(question))
+}

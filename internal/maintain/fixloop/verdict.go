@@ -1,0 +1,103 @@
+package fixloop
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
+	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/view/fixview"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// await diagnoses until the problem is fixed or the time is up, and at least once.
+func (l *Loop) await(ctx context.Context, before outcome.Baseline, view run.DoctorOptions, limit time.Duration) outcome.Outcome {
+	var result outcome.Outcome
+	var obstacle string
+	noteObstacle := func() {
+		if now := result.Evidence[0]; now != obstacle || l.Console.ShowsProgress() {
+			obstacle = now
+			l.progress("waiting for up to %s: %s", checks.Span(limit), obstacle)
+		}
+	}
+	l.progress("checking whether the problem is gone")
+	_ = run.Until(ctx, limit, func() (bool, error) {
+		if err := l.diagnose(ctx, view); err != nil {
+			result = outcome.Outcome{Verdict: outcome.CannotTell, Evidence: []string{"the diagnosis has no result: " + err.Error()}}
+		} else {
+			result = before.Judge(l.latest)
+		}
+		return result.Verdict == outcome.Fixed || ctx.Err() != nil, nil
+	}, noteObstacle)
+	l.Console.EraseProgress()
+	return result
+}
+
+// progress writes a line that a terminal erases again.
+func (l *Loop) progress(format string, args ...any) {
+	if l.Console.ShowsProgress() {
+		l.Console.ProgressNote(format, args...)
+	} else {
+		l.Console.Note(format, args...)
+	}
+}
+
+// verificationView returns the view with what the problem's own verification reads besides.
+func (l *Loop) verificationView(p report.Problem) run.DoctorOptions {
+	view := l.View
+	for _, step := range p.Steps() {
+		for _, args := range command.ParseArgs(step.Command) {
+			if step.Role == checks.Verify && args.Is("doctor") {
+				view.Deep = view.Deep || args.Has("deep")
+				view.Source.Logs = view.Source.Logs || (args.Has("logs") && !view.Source.NoFollowUp)
+			}
+		}
+	}
+	return view
+}
+
+// addSequel says what is left to do after a plan, and how to take it back.
+func (l *Loop) addSequel(s *layout.Screen, record *sequence.Record, result outcome.Outcome) {
+	switch {
+	case record.Stage.CanResume() && record.HasStarted():
+		part.Row(s, "Resume", answer.Line{Text: "Once the obstacle is gone, continue the plan:", Command: l.resumeCommand(record)})
+	case record.Stage == sequence.Applied && len(record.ByHand) > 0:
+		fixview.ByHand(s, "By hand", record.ByHand)
+	case result.Remaining != nil:
+		l.addNext(s, *result.Remaining)
+	case result.Verdict == outcome.CannotTell:
+		s.Command("Next", l.doctorCommand())
+	}
+	if record.CanUndo() {
+		part.Row(s, "Undo", answer.Line{Text: "The changes are kept. To take them back:", Command: l.undoCommand(record)})
+	}
+}
+
+// addNext names another plan for a problem that remains, or else what to examine.
+func (l *Loop) addNext(s *layout.Screen, p report.Problem) {
+	if i := slices.IndexFunc(l.openRepairs(p), hasPlan); i >= 0 {
+		repair := l.openRepairs(p)[i]
+		if !l.isGuiding { // which offers it next
+			part.Row(s, "Next", answer.Line{Text: fixview.Title(repair.Steps[0]), Command: repair.Plan.Command})
+		}
+		return
+	}
+	isLook := func(step report.Remedy) bool { return step.Role == checks.Inspect && step.Command != "" }
+	options := slices.Concat(p.Steps(), p.Remedies)
+	if i := slices.IndexFunc(options, isLook); i >= 0 {
+		fixview.ByHand(s, "Next", options[i:i+1])
+		return
+	}
+	s.Command("Next", l.doctorCommand("--full"))
+}
+
+func (l *Loop) doctorCommand(flags ...string) string {
+	return l.Connection.Command(command.Args{"doctor"}.With(l.View.ViewFlags()...).With(flags...).String())
+}

@@ -1,0 +1,244 @@
+package sequence
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/model/command"
+)
+
+// An Operator follows a plan while it runs.
+type Operator interface {
+	// Begin is called before a step, and End after one that has succeeded, with what its commands have printed.
+	Begin(record *Record, step int)
+	End(record *Record, step int, output string)
+	// Show is called with the preview of a step that could not be previewed with the plan.
+	Show(preview string)
+	// Reconfirm asks again, because a step would remove something that the plan's preview has not shown.
+	Reconfirm(ctx context.Context, preview string) bool
+	// Decide asks whether to go on after an edit that was not verified.
+	Decide(ctx context.Context, question string) bool
+}
+
+// A Runner previews, applies and undoes plans. The caller must hold the lock of the Store for all but a preview.
+type Runner struct {
+	Engine   Engine
+	Store    Store
+	Operator Operator
+	// Cluster returns what the flags select now. It changes if somebody switches the kubeconfig's context.
+	Cluster func() Cluster
+
+	shown shownLines
+	// unseen has the indexes of the steps whose change the preview has not shown.
+	unseen map[int]bool
+}
+
+// A StepError says why a plan has stopped at a step.
+type StepError struct {
+	Step   int
+	Result Result
+	Err    error
+}
+
+func (e *StepError) Error() string { return fmt.Sprintf("step %d: %v", e.Step+1, e.Err) }
+func (e *StepError) Unwrap() error { return e.Err }
+
+// Apply runs the steps that are not done, and stops at the first that is refused or fails. Earlier steps stay in effect.
+// A step that was interrupted is restored and repeated, so that every edit that stays has been through its verification.
+func (r *Runner) Apply(ctx context.Context, record *Record) error {
+	record.Stage = Applying
+	for i := range record.Steps {
+		if record.Steps[i].State == Done {
+			continue
+		}
+		if err := r.mayStart(ctx, record, i); err != nil {
+			return &StepError{Step: i, Result: Refused, Err: err}
+		}
+		if result, err := r.applyStep(ctx, record, i); err != nil {
+			if result != Refused && ctx.Err() == nil {
+				record.Stage = Failed
+			}
+			return &StepError{Step: i, Result: result, Err: errors.Join(err, r.Store.Save(record))}
+		}
+	}
+	record.Stage = Applied
+	return r.Store.Save(record)
+}
+
+// CheckCluster refuses a plan that was made for another cluster than the selected one.
+func (r *Runner) CheckCluster(record *Record) error {
+	if now := r.Cluster(); !record.IsFor(now) {
+		return fmt.Errorf("the plan is for %s, but %s is selected now", record.Cluster, now)
+	}
+	return nil
+}
+
+func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
+	if ctx.Err() != nil {
+		return errors.New("interrupted")
+	}
+	if err := r.CheckCluster(record); err != nil {
+		return err
+	}
+	nodes := record.Steps[i].Remedy.Nodes
+	for n, earlier := range record.Steps[:i] {
+		isElsewhere := len(nodes) > 0 && len(earlier.Remedy.Nodes) > 0 && !slices.Equal(nodes, earlier.Remedy.Nodes)
+		if !earlier.Unverified || !isElsewhere {
+			continue
+		}
+		question := fmt.Sprintf("step %d is not verified; go on to %s all the same?", n+1, strings.Join(nodes, ", "))
+		if !r.Operator.Decide(ctx, question) {
+			return fmt.Errorf("step %d is not verified, so no other node was changed", n+1)
+		}
+		break
+	}
+	return nil
+}
+
+func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, error) {
+	step := &record.Steps[i]
+	r.Operator.Begin(record, i)
+	for _, args := range step.undoCommands(Unfinished) {
+		if result, _, err := r.run(ctx, Call{Args: args}); !result.isSuccess() {
+			return result, fmt.Errorf("restore what the interrupted attempt has left: %w", err)
+		}
+	}
+	call := Call{Args: step.Command(), IsUnseen: r.unseen[i]}
+	call.OnUnverified = func() { step.Unverified = true }
+	call.OnRecipePlan = func(file string) error {
+		step.RecipePlan = file
+		return r.Store.Save(record)
+	}
+	if !step.IsRecipe() {
+		call.EditID = record.nextEditID()
+		step.EditIDs = append(step.EditIDs, call.EditID)
+	}
+	before := *step
+	step.State = Started
+	if err := r.Store.Save(record); err != nil {
+		step.State = before.State
+		return Refused, err
+	}
+	result, output, err := r.run(ctx, call)
+	switch result = before.judge(result); result {
+	case Changed:
+		step.HasChanged = true
+	case Refused, Restored:
+		step.State = before.State
+		return result, err
+	case Stopped:
+		return result, err
+	case Unneeded:
+		output = "there was nothing left to change\n"
+	}
+	step.State = Done
+	if err := r.Store.Save(record); err != nil {
+		return Stopped, err
+	}
+	r.Operator.End(record, i, output)
+	return result, nil
+}
+
+// Command returns what applies the step. It continues a recipe that has saved its plan. A recipe that was killed before that has changed nothing.
+func (s Step) Command() command.Args {
+	if _, err := os.Stat(s.RecipePlan); s.State != Started || err != nil {
+		return s.Args
+	}
+	return command.Args{"apply", s.RecipePlan, "--resume"}.With(s.Args.Pick(selectingFlags...)...)
+}
+
+// selectingFlags are those with which a step itself can say which etcd it means, and how to reach that.
+var selectingFlags = []string{
+	"kubeconfig", "etcd-endpoints", "etcd-cacert", "etcd-cert", "etcd-key", "etcd-store", "etcd-via", "host-root",
+}
+
+// Undo takes back the edits of a plan, the last one first. Recipes stay in effect. It can be repeated after an interruption.
+func (r *Runner) Undo(ctx context.Context, record *Record) error {
+	for i := len(record.Steps) - 1; i >= 0; i-- {
+		if !record.Steps[i].needsUndo() {
+			continue
+		}
+		if result, err := r.undoStep(ctx, record, i); err != nil {
+			return &StepError{Step: i, Result: result, Err: err}
+		}
+	}
+	record.Stage = Undone
+	return r.Store.Save(record)
+}
+
+func (r *Runner) undoStep(ctx context.Context, record *Record, i int) (Result, error) {
+	if ctx.Err() != nil {
+		return Refused, errors.New("interrupted")
+	}
+	step := &record.Steps[i]
+	if err := r.CheckCluster(record); err != nil {
+		return Refused, err
+	}
+	record.Stage = Undoing
+	if err := r.Store.Save(record); err != nil {
+		return Refused, err
+	}
+	r.Operator.Begin(record, i)
+	var outputs, undoneHere string
+	for _, args := range step.undoCommands(InEffect) {
+		id := args[2]
+		if id == undoneHere && len(step.Remedy.Nodes) <= 1 { // no other node has it
+			continue
+		}
+		switch result, output, err := r.run(ctx, Call{Args: args}); {
+		case result == Changed:
+			undoneHere = id
+			outputs += output
+		case result == Unneeded:
+		case undoneHere != "":
+			return Stopped, err
+		default:
+			return result, err
+		}
+	}
+	if undoneHere == "" && step.HasChanged {
+		return Refused, errEditMissing
+	}
+	step.State = Reversed
+	if err := r.Store.Save(record); err != nil {
+		return Stopped, err
+	}
+	r.Operator.End(record, i, outputs)
+	return Changed, nil
+}
+
+// Keep ends a plan that has steps left, and its unfinished edit. It leaves the cluster as it is, and returns what the engine says.
+// A node that cannot be reached keeps its edit unfinished, which ktriage doctor reports there.
+func (r *Runner) Keep(ctx context.Context, record *Record) (outputs string, err error) {
+	for i, step := range record.Steps {
+		if step.State != Started && record.Stage != Undoing {
+			continue
+		}
+		for _, args := range step.undoCommands(Unfinished) {
+			switch result, output, err := r.run(ctx, Call{Args: args.With("--keep")}); {
+			case result == Changed:
+				outputs += output
+			case result == Unneeded:
+			case args.Has("ssh"):
+				outputs += fmt.Sprintf("edit %s may still be unfinished on a node: %v\n", args[2], err)
+			default:
+				return outputs, &StepError{Step: i, Result: result, Err: err}
+			}
+		}
+	}
+	record.Stage = Kept
+	return outputs, r.Store.Save(record)
+}
+
+// run returns what the command has printed, apart from its previews.
+func (r *Runner) run(ctx context.Context, call Call) (Result, string, error) {
+	p := &proxy{runner: r, isUnseen: call.IsUnseen}
+	call.Stdout = &p.unconfirmed
+	call.Proxy = p
+	result, err := r.Engine(ctx, call)
+	return result, p.output(), err
+}

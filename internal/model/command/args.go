@@ -1,0 +1,151 @@
+package command
+
+import (
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// Args are the arguments of one run of ktriage, as the program gets them: without its name and without quotes.
+type Args []string
+
+// ParseArgs returns the arguments of each command in a line that only runs ktriage, once or several times joined by &&.
+// It returns nil for any other line, such as one with a pipe or a variable.
+func ParseArgs(line string) []Args {
+	file, err := syntax.NewParser().Parse(strings.NewReader(line), "")
+	if err != nil || len(file.Stmts) != 1 {
+		return nil
+	}
+	return argsOfStatement(file.Stmts[0])
+}
+
+func argsOfStatement(statement *syntax.Stmt) []Args {
+	if statement.Negated || statement.Background || len(statement.Redirs) > 0 {
+		return nil
+	}
+	switch cmd := statement.Cmd.(type) {
+	case *syntax.CallExpr:
+		return argsOfCall(cmd)
+	case *syntax.BinaryCmd:
+		first := argsOfStatement(cmd.X)
+		second := argsOfStatement(cmd.Y)
+		if cmd.Op == syntax.AndStmt && first != nil && second != nil {
+			return append(first, second...)
+		}
+	}
+	return nil
+}
+
+func argsOfCall(call *syntax.CallExpr) []Args {
+	var words Args
+	for _, word := range call.Args {
+		text, isLiteral := literal(word)
+		if !isLiteral {
+			return nil
+		}
+		words = append(words, text)
+	}
+	if words.Is("kubectl", self) {
+		words = words[1:]
+	}
+	if len(call.Assigns) > 0 || !words.Is(self) {
+		return nil
+	}
+	return []Args{words[1:]}
+}
+
+// literal reverses [Quote]. It rejects a word that a shell would expand.
+func literal(word *syntax.Word) (string, bool) {
+	var text strings.Builder
+	for _, part := range word.Parts {
+		quoted, isQuoted := part.(*syntax.SglQuoted)
+		plain, isPlain := part.(*syntax.Lit)
+		switch {
+		case isQuoted && !quoted.Dollar:
+			text.WriteString(quoted.Value)
+		case isPlain && plain.Value == `\'`:
+			text.WriteByte('\'')
+		case isPlain && !strings.ContainsAny(plain.Value, `\*?[{~`):
+			text.WriteString(plain.Value)
+		default:
+			return "", false
+		}
+	}
+	return text.String(), true
+}
+
+// String returns the command line for a shell.
+func (a Args) String() string {
+	words := []string{self}
+	for _, arg := range a {
+		words = append(words, Quote(arg))
+	}
+	return strings.Join(words, " ")
+}
+
+// Is reports whether the arguments begin with some words.
+func (a Args) Is(words ...string) bool { return Call(a).Is(words...) }
+
+// With returns a copy with more arguments.
+func (a Args) With(more ...string) Args { return slices.Concat(a, more) }
+
+// Has reports whether the arguments have a flag, which is named without dashes.
+func (a Args) Has(flag string) bool {
+	return slices.ContainsFunc(a, func(arg string) bool { return isFlag(arg, flag) })
+}
+
+func isFlag(arg, name string) bool {
+	return arg == "--"+name || strings.HasPrefix(arg, "--"+name+"=")
+}
+
+// Pick returns some flags that take a value, with their values.
+func (a Args) Pick(names ...string) (picked Args) {
+	for i, arg := range a {
+		isNamed := slices.ContainsFunc(names, func(name string) bool { return isFlag(arg, name) })
+		switch {
+		case isNamed && strings.Contains(arg, "="):
+			picked = append(picked, arg)
+		case isNamed:
+			picked = append(picked, a[i:min(i+2, len(a))]...)
+		}
+	}
+	return picked
+}
+
+// without removes a flag that has a certain value.
+func (a Args) without(f Flag) Args {
+	var kept Args
+	for i := 0; i < len(a); i++ {
+		switch {
+		case a[i] == "--"+f.Name+"="+f.Value:
+		case a[i:].Is("--"+f.Name, f.Value):
+			i++
+		default:
+			kept = append(kept, a[i])
+		}
+	}
+	return kept
+}
+
+// Strip removes the flags that the connection has added to a command.
+func (c Connection) Strip(args Args) Args {
+	for _, f := range slices.Concat(c.Kube, c.Etcd, c.Own, []Flag{{"baseline", c.Baseline}}) {
+		args = args.without(f)
+	}
+	return args
+}
+
+// Add adds the connection's flags to a command, as [Connection.Command] does to its text.
+func (c Connection) Add(args Args) Args {
+	if parsed := ParseArgs(c.Command(args.String())); len(parsed) == 1 {
+		return parsed[0]
+	}
+	return args
+}
+
+// Without returns the connection without one of ktriage's own flags.
+func (c Connection) Without(name string) Connection {
+	c.Own = slices.DeleteFunc(slices.Clone(c.Own), func(f Flag) bool { return f.Name == name })
+	return c
+}

@@ -1,0 +1,259 @@
+// Package outcome says whether a repair has ended a problem, by comparing the report before it with a later one.
+//
+// The absence of the problem is not enough. It is fixed only if nothing has taken its place, and its check or the functions
+// that it impaired were seen to be healthy.
+package outcome
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// A Verdict is how a repair has ended.
+type Verdict string
+
+// The verdicts.
+const (
+	Fixed      Verdict = "fixed"
+	NotFixed   Verdict = "not fixed"
+	CannotTell Verdict = "cannot tell"
+)
+
+// An Outcome is a verdict with its evidence.
+type Outcome struct {
+	Verdict Verdict
+	// Evidence has clauses, the deciding one first.
+	Evidence []string
+	// Remaining is the problem that shows that the repair has not worked. It can be another than the repaired one.
+	Remaining *report.Problem
+}
+
+// A Baseline is what must be remembered of a problem in order to judge its repair. The journal of a plan stores it.
+type Baseline struct {
+	ID       string        `json:"id"`
+	Headline string        `json:"headline"`
+	Status   checks.Status `json:"status"`
+	// Causes are the problem's root finding, and then those of the same fault on other targets.
+	Causes   []Finding `json:"causes"`
+	Symptoms []Finding `json:"symptoms,omitempty"`
+	// Viewpoints are the nodes from within which its causes were seen.
+	Viewpoints []string `json:"viewpoints,omitempty"`
+	// Functions are those that it impairs.
+	Functions []function.Function `json:"functions,omitempty"`
+	// Namespace is set if the problem affects only one.
+	Namespace string `json:"namespace,omitempty"`
+	// Others are the IDs of the report's other problems, and OtherCauses their root findings.
+	Others      []string  `json:"others,omitempty"`
+	OtherCauses []Finding `json:"otherCauses,omitempty"`
+}
+
+// A Finding names one check's result for one target.
+type Finding struct {
+	Check  checks.ID         `json:"check"`
+	Target collectors.Target `json:"target"`
+}
+
+// BaselineOf returns the baseline of one of a report's problems.
+func BaselineOf(rep *report.Report, p report.Problem) Baseline {
+	b := Baseline{
+		ID:        p.ID,
+		Headline:  p.Root().Headline(),
+		Status:    p.Status,
+		Causes:    causesOf(p),
+		Symptoms:  symptomsOf(p),
+		Namespace: p.Affected.Namespace,
+	}
+	for _, f := range rep.Findings {
+		isCause := slices.ContainsFunc(b.Causes, Finding{f.Check, f.Target}.is)
+		if isCause && f.Viewpoint != "" && !slices.Contains(b.Viewpoints, f.Viewpoint) {
+			b.Viewpoints = append(b.Viewpoints, f.Viewpoint)
+		}
+	}
+	for _, f := range rep.Functions {
+		if p.Impairs(f) {
+			b.Functions = append(b.Functions, f.Name)
+		}
+	}
+	for _, other := range rep.Problems {
+		if other.ID != p.ID {
+			b.Others = append(b.Others, other.ID)
+			b.OtherCauses = append(b.OtherCauses, Finding{other.Check, other.Target})
+		}
+	}
+	return b
+}
+
+func causesOf(p report.Problem) []Finding {
+	all := []Finding{{p.Check, p.Target}}
+	for _, sibling := range p.Also {
+		all = append(all, Finding{sibling.Check, sibling.Target})
+	}
+	return all
+}
+
+func symptomsOf(p report.Problem) (all []Finding) {
+	for _, symptom := range p.Symptoms {
+		if symptom.Status.Bad() {
+			all = append(all, Finding{symptom.Check, symptom.Target})
+		}
+	}
+	return all
+}
+
+func (b Baseline) root() Finding {
+	if len(b.Causes) == 0 {
+		return Finding{}
+	}
+	return b.Causes[0]
+}
+
+// Judge returns the outcome that a later report shows.
+func (b Baseline) Judge(after *report.Report) Outcome {
+	if p := b.remaining(after); p != nil {
+		return stillReported(p)
+	}
+	for _, node := range b.Viewpoints {
+		if !slices.Contains(after.Viewpoints, node) {
+			return Outcome{Verdict: CannotTell, Evidence: []string{"the problem was seen on " + node + ", which this run has not reached"}}
+		}
+	}
+	if work := b.waitingWork(after); work != nil {
+		waiting := report.Finding{Check: work.Check, Target: work.Target, Description: work.Description}
+		return Outcome{Verdict: CannotTell, Evidence: []string{waiting.Headline(), "it is too early to tell whether that is stuck"}}
+	}
+	working, unproven := b.functionEvidence(after)
+	passed, unknown := b.checkEvidence(after)
+	switch {
+	case unknown != "" && (len(working) == 0 || len(unproven) > 0):
+		return Outcome{Verdict: CannotTell, Evidence: append([]string{unknown}, unproven...)}
+	case passed != "":
+		return Outcome{Verdict: Fixed, Evidence: append(working, passed)}
+	case len(working) > 0 && len(unproven) == 0:
+		return Outcome{Verdict: Fixed, Evidence: working}
+	}
+	absence := fmt.Sprintf("the problem is no longer reported, but nothing shows that it is over (%s has no result)", b.root().Check)
+	return Outcome{Verdict: CannotTell, Evidence: append([]string{absence}, unproven...)}
+}
+
+// remaining returns the problem itself, or else one that has taken its place.
+func (b Baseline) remaining(after *report.Report) *report.Problem {
+	present := slices.DeleteFunc(slices.Clone(after.Problems), IsAftermath)
+	i := slices.IndexFunc(present, func(p report.Problem) bool { return p.ID == b.ID })
+	if i < 0 {
+		i = slices.IndexFunc(present, func(p report.Problem) bool { return b.isContinuedBy(p, after.Functions) })
+	}
+	if i < 0 {
+		return nil
+	}
+	return &present[i]
+}
+
+// IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.
+func IsAftermath(p report.Problem) bool {
+	return p.Status == checks.Warning && p.Dormant && p.CauseEnded
+}
+
+// isContinuedBy reports whether another problem has taken the place of the old one. For example, a webhook has the right CA now,
+// and its pod does not answer. A lesser problem with a cause of its own does not count, because an outage can have hidden it.
+func (b Baseline) isContinuedBy(p report.Problem, functions []function.Status) bool {
+	findings := append(causesOf(p), symptomsOf(p)...)
+	if overlap(findings, b.Causes) {
+		return true
+	}
+	wasSeparate := slices.Contains(b.Others, p.ID) || overlap(causesOf(p), b.OtherCauses)
+	if wasSeparate || !p.KnownSince.IsZero() {
+		return false
+	}
+	sharesSymptom := overlap(findings, b.Symptoms)
+	if p.Status.Severity() < b.Status.Severity() {
+		return sharesSymptom && p.Confidence != diagnose.Confirmed
+	}
+	sharesTarget := p.Target.Name != "" && p.Target.Is(b.root().Target)
+	sharesNamespace := b.Namespace != "" && p.Affected.Namespace == b.Namespace
+	sharesFunction := slices.ContainsFunc(functions, func(f function.Status) bool {
+		return slices.Contains(b.Functions, f.Name) && p.Impairs(f)
+	})
+	return sharesSymptom || sharesTarget || sharesNamespace || (sharesFunction && p.Status == checks.Critical)
+}
+
+func overlap(some, others []Finding) bool {
+	return slices.ContainsFunc(some, func(f Finding) bool { return slices.ContainsFunc(others, f.is) })
+}
+
+func (f Finding) is(other Finding) bool { return f.Check == other.Check && f.Target.Is(other.Target) }
+
+func stillReported(p *report.Problem) Outcome {
+	o := Outcome{Verdict: NotFixed, Remaining: p, Evidence: []string{p.Root().Headline()}}
+	if p.Dormant {
+		o.Verdict = CannotTell
+		o.Evidence = append(o.Evidence, "it is not happening now, but it has paused before")
+	}
+	return o
+}
+
+// waitingWork returns work that may show the problem again once it has waited long enough. For example, a wrong change to a
+// Deployment replaces its Pending pod with one that is only seconds old.
+func (b Baseline) waitingWork(after *report.Report) *report.Young {
+	for i, work := range after.Young {
+		isRelated := work.Check == b.root().Check
+		if b.Namespace != "" {
+			isRelated = strings.HasPrefix(work.Target.Name, b.Namespace+"/")
+		}
+		awaitsScheduler := work.Target.Component == collectors.Scheduler && slices.Contains(b.Functions, function.Schedule)
+		if isRelated || awaitsScheduler {
+			return &after.Young[i]
+		}
+	}
+	return nil
+}
+
+// functionEvidence describes the functions that the problem impaired: those that work now, and those that were not seen to.
+func (b Baseline) functionEvidence(after *report.Report) (working, unproven []string) {
+	var labels []string
+	for _, name := range b.Functions {
+		i := slices.IndexFunc(after.Functions, func(f function.Status) bool { return f.Name == name })
+		if i >= 0 && after.Functions[i].State == function.Works {
+			labels = append(labels, name.Label())
+		} else {
+			unproven = append(unproven, "not seen to work: "+name.Label())
+		}
+	}
+	if len(labels) > 0 {
+		working = []string{"seen to work again: " + strings.Join(labels, ", ")}
+	}
+	return working, unproven
+}
+
+// checkEvidence says what the check that found the cause has seen now, or why it could not look.
+// Another target counts only if the problem's own is gone, as a deleted webhook is.
+func (b Baseline) checkEvidence(after *report.Report) (passed, unknown string) {
+	root := b.root()
+	results := slices.DeleteFunc(slices.Clone(after.Findings), func(f report.Finding) bool { return f.Check != root.Check })
+	own := slices.DeleteFunc(slices.Clone(results), func(f report.Finding) bool {
+		return !slices.ContainsFunc(b.Causes, Finding{f.Check, f.Target}.is)
+	})
+	isGone := len(own) == 0
+	if !isGone {
+		results = own
+	}
+	for _, f := range results {
+		switch {
+		case f.Status == checks.Unknown, f.Status == checks.Suppressed && !isGone:
+			return "", fmt.Sprintf("the check %s has no result for %s: %s", f.Check, f.Target, f.Summary)
+		case f.Status == checks.OutOfScope:
+		case isGone:
+			passed = fmt.Sprintf("the check %s no longer reports %s", root.Check, root.Target)
+		case !f.Status.Bad():
+			passed = cmp.Or(passed, fmt.Sprintf("the check %s passes for %s: %s", f.Check, f.Target, f.Summary))
+		}
+	}
+	return passed, ""
+}

@@ -1,0 +1,107 @@
+package outcome
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+var (
+	webhook = collectors.Target{Component: collectors.Webhooks, Name: "policy"}
+	cart    = collectors.Target{Component: collectors.Controllers, Name: "shop/cart"}
+	other   = collectors.Target{Component: collectors.Pods, Name: "batch/big"}
+)
+
+func problem(id string, check checks.ID, target collectors.Target, status checks.Status) report.Problem {
+	return report.Problem{ID: id, Check: check, Target: target, Status: status, Summary: string(check), Confidence: diagnose.Confirmed}
+}
+
+func admission(state function.State, signs ...function.Sign) []function.Status {
+	return []function.Status{{Name: function.Admit, State: state, Evidence: signs}}
+}
+
+func TestJudge(t *testing.T) {
+	staleCA := problem("ca", "webhook-ca", webhook, checks.Critical)
+	staleCA.Symptoms = []report.Symptom{{Check: "failed-create", Target: cart, Status: checks.Warning}}
+	chronic := problem("chronic", "pod-pending", other, checks.Warning)
+	before := BaselineOf(&report.Report{
+		Problems:  []report.Problem{staleCA, chronic},
+		Functions: admission(function.Fails, function.Sign{Check: staleCA.Check, Target: webhook, State: function.Fails}),
+	}, staleCA)
+
+	result := func(target collectors.Target, status checks.Status) []report.Finding {
+		return []report.Finding{{Check: staleCA.Check, Target: target, Status: status, Summary: "its summary"}}
+	}
+	passes := result(webhook, checks.OK)
+	beside := func(p report.Problem, change func(*report.Problem)) report.Report {
+		if change != nil {
+			change(&p)
+		}
+		return report.Report{Findings: passes, Problems: []report.Problem{p}}
+	}
+	quota := problem("quota", "failed-create", cart, checks.Warning)
+	policy := problem("policy", "policy-denies", other, checks.Critical)
+	for name, c := range map[string]struct {
+		after    report.Report
+		want     Verdict
+		evidence string
+	}{
+		"its check passes":      {report.Report{Findings: passes}, Fixed, "webhook-ca passes for webhooks/policy"},
+		"its target is gone":    {report.Report{Findings: result(other, checks.OK)}, Fixed, "no longer reports webhooks/policy"},
+		"its function works":    {report.Report{Functions: admission(function.Works)}, Fixed, "seen to work again"},
+		"an older problem":      {beside(chronic, nil), Fixed, "passes"},
+		"a problem that it hid": {beside(quota, nil), Fixed, "passes"},
+		"restarts that it left": {beside(staleCA, func(p *report.Problem) { p.Status, p.Dormant, p.CauseEnded = checks.Warning, true, true }), Fixed, "passes"},
+		"a known problem":       {beside(quota, func(p *report.Problem) { p.Status, p.KnownSince = checks.Critical, time.Unix(1, 0) }), Fixed, "passes"},
+
+		"it is still there":           {beside(staleCA, nil), NotFixed, "webhook-ca"},
+		"it has another ID":           {beside(staleCA, func(p *report.Problem) { p.ID = "new" }), NotFixed, "webhook-ca"},
+		"another fault of its target": {beside(problem("down", "webhook-down", webhook, checks.Critical), nil), NotFixed, "webhook-down"},
+		"its symptom stays":           {beside(quota, func(p *report.Problem) { p.Confidence = diagnose.SymptomOnly }), NotFixed, "failed-create"},
+		"its function has a new fault": {
+			report.Report{
+				Findings: passes, Problems: []report.Problem{policy},
+				Functions: admission(function.Fails, function.Sign{Check: policy.Check, Target: other, State: function.Fails}),
+			},
+			NotFixed, "policy-denies",
+		},
+
+		"nothing was seen":         {report.Report{}, CannotTell, "nothing shows that it is over"},
+		"its check lacks data":     {report.Report{Findings: result(webhook, checks.Unknown)}, CannotTell, "has no result"},
+		"its check did not apply":  {report.Report{Findings: result(other, checks.OutOfScope)}, CannotTell, "nothing shows"},
+		"it was suppressed":        {report.Report{Findings: result(webhook, checks.Suppressed)}, CannotTell, "has no result"},
+		"it is between episodes":   {beside(staleCA, func(p *report.Problem) { p.Dormant = true }), CannotTell, "paused before"},
+		"its victim is only young": {report.Report{Findings: passes, Young: []report.Young{{Check: staleCA.Check}}}, CannotTell, "too early"},
+	} {
+		got := before.Judge(&c.after)
+		if got.Verdict != c.want || !strings.Contains(strings.Join(got.Evidence, "\n"), c.evidence) {
+			t.Errorf("%s: got %q with %q, want %q with %q", name, got.Verdict, got.Evidence, c.want, c.evidence)
+		}
+	}
+}
+
+func TestNodeThatIsNoLongerSeenIsNotFixed(t *testing.T) {
+	on := func(node string) collectors.Target { return collectors.Target{Component: collectors.Host, Name: node} }
+	p := problem("swap", "host-swap", on("cp-1"), checks.Critical)
+	p.Also = []report.Also{{Check: p.Check, Target: on("cp-2")}}
+	seenOn := func(nodes ...string) *report.Report {
+		rep := &report.Report{Viewpoints: nodes}
+		for _, node := range nodes {
+			rep.Findings = append(rep.Findings, report.Finding{Check: p.Check, Target: on(node), Viewpoint: node, Status: checks.OK})
+		}
+		return rep
+	}
+	before := BaselineOf(seenOn("cp-1", "cp-2"), p)
+	if got := before.Judge(seenOn("cp-1")); got.Verdict != CannotTell {
+		t.Errorf("without cp-2: got %+v", got)
+	}
+	if got := before.Judge(seenOn("cp-1", "cp-2")); got.Verdict != Fixed {
+		t.Errorf("with both: got %+v", got)
+	}
+}

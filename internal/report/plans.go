@@ -1,0 +1,141 @@
+package report
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/command"
+)
+
+// A Plan is a repair that ktriage fix can apply.
+type Plan struct {
+	// ID is the problem's ID, a hyphen, and a digest of what the steps change.
+	ID string `json:"id"`
+	// Steps are indexes into the problem's steps, from 0. The repair may have further steps that the operator takes by hand.
+	Steps []int `json:"steps"`
+	// Command applies this plan. With --yes, it applies no other.
+	Command string `json:"command"`
+}
+
+// ProblemID returns the problem's part of a plan's ID. It returns a problem's ID unchanged.
+func ProblemID(id string) string {
+	problem, _, _ := strings.Cut(id, "-")
+	return problem
+}
+
+// A Repair is one way to end a problem: a step, and those that complete it.
+type Repair struct {
+	// First is the index of its first step among the problem's.
+	First int
+	Steps []Remedy
+	// Plan is nil if the first step has to be taken by hand.
+	Plan *Plan
+}
+
+// Planned returns the steps that the repair's plan applies.
+func (r Repair) Planned() []Remedy {
+	if r.Plan == nil {
+		return nil
+	}
+	return r.Steps[:min(len(r.Steps), len(r.Plan.Steps))]
+}
+
+// ByHand returns the steps that are left to the operator.
+func (r Repair) ByHand() []Remedy { return r.Steps[len(r.Planned()):] }
+
+// Repairs returns the repairs among the problem's steps, the best first.
+func (p Problem) Repairs() (repairs []Repair) {
+	for i, step := range p.Steps() {
+		last := len(repairs) - 1
+		completesLast := step.Then && last >= 0 && repairs[last].First+len(repairs[last].Steps) == i
+		switch {
+		case completesLast:
+			repairs[last].Steps = append(repairs[last].Steps, step)
+		case step.Role == checks.Repair:
+			repairs = append(repairs, Repair{First: i, Steps: []Remedy{step}, Plan: p.planAt(i)})
+		}
+	}
+	return repairs
+}
+
+func (p Problem) planAt(step int) *Plan {
+	for i, plan := range p.Plans {
+		if len(plan.Steps) > 0 && plan.Steps[0] == step {
+			return &p.Plans[i]
+		}
+	}
+	return nil
+}
+
+// A Site is where and how a live run was made.
+type Site struct {
+	Connection command.Connection
+	// ViewFlags are the further flags with which ktriage fix sees what the run saw, such as --ssh.
+	ViewFlags command.Args
+	// LocalNode is the node that ktriage runs on, if any.
+	LocalNode string
+}
+
+// AddPlans gives the problems of a live run their plans.
+func (r *Report) AddPlans(site Site) {
+	for i := range r.Problems {
+		p := &r.Problems[i]
+		var routes command.Route
+		for _, repair := range p.Repairs() {
+			plan, route := site.plan(p.ID, repair)
+			if len(plan.Steps) > 0 {
+				p.Plans = append(p.Plans, plan)
+				routes = routes.Join(route)
+			}
+		}
+		switch {
+		case len(p.Plans) == 1:
+			p.FixCommand = p.Plans[0].Command
+		case len(p.Plans) > 1:
+			p.FixCommand = site.FixCommand(routes, "--problem", p.ID)
+		}
+	}
+}
+
+// plan covers a repair up to the first step that ktriage cannot apply. Its ID does not depend on how the cluster was reached.
+func (s Site) plan(problemID string, repair Repair) (plan Plan, route command.Route) {
+	digest := sha256.New()
+	for i, step := range repair.Steps {
+		commands := step.FixCommands()
+		isTypedHere := step.Place == "" || (step.On != "" && step.On == s.LocalNode)
+		if len(commands) == 0 || !isTypedHere {
+			break
+		}
+		plan.Steps = append(plan.Steps, repair.First+i)
+		for _, args := range commands {
+			route = route.Join(args.Route())
+			fmt.Fprintf(digest, "%q %q\n", s.Connection.Strip(args).WithoutRoute(), step.Nodes)
+		}
+	}
+	plan.ID = fmt.Sprintf("%s-%.3x", problemID, digest.Sum(nil))
+	plan.Command = s.FixCommand(route, "--problem", plan.ID)
+	return plan, route
+}
+
+// FixCommand returns a command line of ktriage fix that sees what the run saw, and may also take a route.
+func (s Site) FixCommand(route command.Route, args ...string) string {
+	route = s.ViewFlags.Route().Join(route)
+	line := slices.Concat(command.Args{"fix"}, args, s.ViewFlags.WithoutRoute(), route.Flags())
+	return s.Connection.Command(line.String())
+}
+
+// FixCommands returns the runs of ktriage fix that make a step's change. It returns nil if the step needs anything else.
+func (r Remedy) FixCommands() []command.Args {
+	commands := command.ParseArgs(r.Command)
+	changesNothing := func(args command.Args) bool {
+		namesChange := len(args) > 1 && args.Is("fix") && !strings.HasPrefix(args[1], "-")
+		return !namesChange || args.Has("dry-run") || args.Has("yes") || args.Has("from")
+	}
+	if r.Role != checks.Repair || len(r.Placeholders) > 0 || slices.ContainsFunc(commands, changesNothing) {
+		return nil
+	}
+	return commands
+}
