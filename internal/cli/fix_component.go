@@ -24,9 +24,9 @@ data, or load a configuration file that is missing or cannot be parsed. It
 changes no file, so there is nothing to undo.
 
 ` + editExitCodes,
-		Example: `  ktriage fix restart-component kube-apiserver --ssh=cp-1,cp-2
-  ktriage fix restart-component kubelet
-  ktriage fix restart-component containerd --dry-run`,
+		Example: `  ktriage fix restart kube-apiserver --ssh=cp-1,cp-2
+  ktriage fix restart kubelet
+  ktriage fix restart containerd --dry-run`,
 		ValidArgs: []string{
 			"kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd", "kubelet", "containerd", "crio",
 		},

@@ -256,7 +256,7 @@ func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 		"node/node-certs-expired":                       `as root on cp-1: ktriage doctor --wait`,
 		"etcd-quorum-lost":                              `as root on cp-2 and cp-3\): crictl`,
 		"postmortems/pm1-kcm-stale-ca":                  `Replace the certificate authority in \S+/controller-manager.conf[^(]*\((as root )?on cp-1\)`,
-		"postmortems/pm2-scheduler-cannot-list-storage": `restart-component kube-apiserver --ssh=cp-1\s`,
+		"postmortems/pm2-scheduler-cannot-list-storage": `restart kube-apiserver --ssh=cp-1\s`,
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)

@@ -89,7 +89,7 @@ func TestARenewedKubeconfigRestartsOnlyItsComponent(t *testing.T) {
 		}),
 	}, "cp-1", "cp-2").Problems[0]
 	got := changes(p)
-	if p.Check != "host-kubeconfig-stale" || len(got) != 1 || !strings.Contains(got[0], "on cp-1 and cp-2") || !strings.Contains(got[0], "restart-component kube-scheduler --ssh=cp-1,cp-2") {
+	if p.Check != "host-kubeconfig-stale" || len(got) != 1 || !strings.Contains(got[0], "on cp-1 and cp-2") || !strings.Contains(got[0], "restart kube-scheduler --ssh=cp-1,cp-2") {
 		t.Errorf("got %s: %s\n%q", p.Check, p.Summary, got)
 	}
 }
@@ -107,8 +107,8 @@ func TestNothingStartsAnEtcdThatHasLostItsData(t *testing.T) {
 		runtime string // why it fails
 		starts  string // the step that is right if etcd has data
 	}{
-		"the kubelet is stopped": {without(host.Etcd, host.Kubelet), "", "ktriage fix restart-component kubelet"},
-		"the runtime is stopped": {without(host.Etcd, host.Runtime), "connection refused", "ktriage fix restart-component containerd"},
+		"the kubelet is stopped": {without(host.Etcd, host.Kubelet), "", "ktriage fix restart kubelet"},
+		"the runtime is stopped": {without(host.Etcd, host.Runtime), "connection refused", "ktriage fix restart containerd"},
 		"the manifest is broken": {func(n *host.Node) {
 			without(host.Etcd)(n)
 			n.Manifests[0] = host.Manifest{Path: manifest, Role: host.Etcd, Broken: "the file is empty"}

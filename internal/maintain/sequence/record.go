@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
@@ -124,8 +125,11 @@ func (s Step) IsRecipe() bool {
 
 // needsUndo reports whether the step may have an edit that is in effect, and that an undo should take back.
 func (s Step) needsUndo() bool {
-	mayBeInEffect := s.State == Started || s.State == Done
-	return mayBeInEffect && len(s.EditIDs) > 0 && (s.Remedy.Undo != effect.Needless || s.State == Started)
+	if len(s.EditIDs) == 0 {
+		return false
+	}
+	isRestart := s.Args.Is("fix", string(edit.RestartComponent)) // which leaves no journal entry once it has ended
+	return s.State == Started || (s.State == Done && !isRestart && s.Remedy.Undo != effect.Needless)
 }
 
 // judge decides about a command that has found its subject missing or partly changed. That is expected after an earlier

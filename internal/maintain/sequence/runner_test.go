@@ -401,3 +401,10 @@ func TestServerMayDifferOnlyAfterAnEditOfThisMachine(t *testing.T) {
 		t.Error("after the edit, only the server may differ")
 	}
 }
+
+func TestFinishedRestartIsNotUndone(t *testing.T) {
+	restart := Step{Args: command.Args{"fix", "restart", "kubelet"}, State: Done, HasChanged: true, EditIDs: []string{"abc123-1"}}
+	if record := (Record{Steps: []Step{restart}}); record.CanUndo() {
+		t.Error("an undo would look for the restart's journal entry")
+	}
+}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestShellCommandsBecomeEdits(t *testing.T) {
-	const restart, reload = "ktriage fix restart-component ", "systemctl daemon-reload && systemctl restart {unit}"
+	const restart, reload = "ktriage fix restart ", "systemctl daemon-reload && systemctl restart {unit}"
 	unit := func(name string) func(*command.Place) {
 		return func(at *command.Place) { at.Known = map[string]string{"unit": name} }
 	}

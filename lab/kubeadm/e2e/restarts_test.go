@@ -19,9 +19,9 @@ func TestRestartsAndRenewal(t *testing.T) {
 	lab := up(t, kubeadm.Options{Nodes: 1})
 	node := lab.Nodes[0]
 	for _, tt := range []struct{ name, fault, fix, check string }{
-		{"a running API server", "true", "restart-component kube-apiserver", "kubectl get --raw /readyz"},
-		{"a stopped kubelet", "systemctl stop kubelet", "restart-component kubelet", "systemctl is-active kubelet"},
-		{"a stopped runtime", "systemctl stop containerd", "restart-component containerd", "crictl info"},
+		{"a running API server", "true", "restart kube-apiserver", "kubectl get --raw /readyz"},
+		{"a stopped kubelet", "systemctl stop kubelet", "restart kubelet", "systemctl is-active kubelet"},
+		{"a stopped runtime", "systemctl stop containerd", "restart containerd", "crictl info"},
 		{
 			"an expiring certificate", shortenCertificate, "credentials --renew",
 			"openssl x509 -in /etc/kubernetes/pki/apiserver-etcd-client.crt -noout -checkend 8640000",
