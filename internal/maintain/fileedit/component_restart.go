@@ -42,7 +42,10 @@ func (r *restartEdit) plan(_ context.Context, f *edit.File) error {
 	if err != nil {
 		return err
 	}
-	return r.checkNoUnfinishedEdit()
+	if r.service != nil { // it may start any static pod
+		return r.node.checkNoUnfinishedEdit(anyProgram)
+	}
+	return r.node.checkNoUnfinishedEdit(r.Entry.Program)
 }
 
 func (r *restartEdit) planService(unit string) error {
@@ -84,18 +87,6 @@ func (r *restartEdit) planPod(name string) error {
 func (r *restartEdit) addUnchanged(file string, text []byte) error {
 	r.setMainFile(file)
 	return r.add(file, text, text)
-}
-
-// checkNoUnfinishedEdit refuses to load files that an edit has written, and nobody has verified.
-func (r *restartEdit) checkNoUnfinishedEdit() error {
-	for _, other := range r.node.found.Edits.Unfinished {
-		// An edit of credentials names no program.
-		if other.Program == "" || other.Program == r.Entry.Program {
-			return usererr.Hint(fmt.Errorf("edit %s of %s is unfinished", other.ID, other.Target),
-				"end it first, with ktriage fix undo "+other.ID)
-		}
-	}
-	return nil
 }
 
 func (r *restartEdit) hasEffect() bool { return true }

@@ -16,7 +16,11 @@ import (
 
 func (r *restartEdit) review(ctx context.Context, d txn.Direction) review {
 	if r.service != nil {
-		return r.service.review(ctx, d)
+		result := r.service.review(ctx, d)
+		if result.otherRefusal == nil {
+			result.otherRefusal = r.checkKubeletCredentials(d)
+		}
+		return result
 	}
 	result := r.reviewRestarts(ctx, d)
 	if result.restartRefusal == nil {
@@ -36,31 +40,46 @@ func (r *restartEdit) checkPodComesBack(ctx context.Context, in part) error {
 	case in.running && !startedWith(in.args, in.pod):
 		return usererr.Hint(fmt.Errorf("%s runs with other flags than %s has", r.podName, r.mainFile), hint)
 	case keepsDataInContainer(in.pod):
-		return fmt.Errorf("the data directory of %s is not on a hostPath volume, so it may start empty", r.podName)
+		return dataInContainer(r.podName)
 	}
-	if err := r.node.checkConfigurationParses(in.pod); err != nil {
-		return usererr.Hint(fmt.Errorf("%s would not survive a restart: %w", r.podName, err), restoreFirst)
+	if err := r.checkConfiguration(ctx, in); err != nil {
+		return err
+	}
+	if in.ok() {
+		if err := r.node.checkKeyPairs(in.pod); err != nil {
+			return wouldNotSurvive(r.podName, err)
+		}
 	}
 	if in.pod.Role() != host.APIServer {
 		return nil
 	}
-	if err := r.node.checkReadsSecrets(ctx, in.pod); err != nil {
-		return usererr.Hint(err, restoreFirst)
-	}
 	return r.checkStoreBeforeStart(ctx, r.node.storeOf(in.pod))
+}
+
+// checkKubeletCredentials refuses to restart a working kubelet whose kubeconfig has broken since it was loaded.
+func (r *restartEdit) checkKubeletCredentials(d txn.Direction) error {
+	file := cmdline.Values(r.kubeletSetup().args(d))["kubeconfig"]
+	if r.service.unit != kubeletUnit || !r.before[kubelet].ok() || file == "" || r.node.kubeconfigLoads(file) {
+		return nil
+	}
+	return wouldNotSurvive(kubelet, fmt.Errorf("%s, or a certificate or key that it names, cannot be loaded", file))
 }
 
 // documentExtensions are those of the YAML and JSON files that components read, such as kubeconfigs and audit policies.
 var documentExtensions = []string{".yaml", ".yml", ".json", ".conf"}
 
 // checkConfigurationParses returns an error for a file that a flag of a pod names, and that cannot be parsed.
-func (n *Node) checkConfigurationParses(pod *content.Pod) error {
+// It skips the files that the edit replaces.
+func (e *Edit) checkConfigurationParses(pod *content.Pod) error {
 	for _, f := range cmdline.Effective(pod.Args()) {
 		file := pod.OnNode(f.Value)
 		if !host.IsInputFile(f.Name, f.Value) || !slices.Contains(documentExtensions, path.Ext(file)) {
 			continue
 		}
-		text, _ := n.read(file) // checkInputs reports a missing file
+		if e.writes(file) {
+			continue
+		}
+		text, _ := e.node.read(file) // checkInputs reports a missing file
 		if text != nil && !content.IsValid(host.ComponentFile, text) {
 			return fmt.Errorf("--%s: %s cannot be parsed", f.Name, file)
 		}
@@ -69,10 +88,47 @@ func (n *Node) checkConfigurationParses(pod *content.Pod) error {
 }
 
 func (r *restartEdit) checkStart(v view, d txn.Direction) error {
-	if r.service != nil {
-		return r.service.checkStart(v, d)
+	if r.service == nil {
+		return r.node.checkEtcdStart(v[r.podName].pod)
 	}
-	return r.node.checkEtcdStart(v[r.podName].pod)
+	if err := r.service.checkStart(v, d); err != nil {
+		return err
+	}
+	if d == txn.Back || (v[kubelet].ok() && v[runtime].ok()) {
+		return nil
+	}
+	return r.node.checkRunningMembers(v)
+}
+
+// checkRunningMembers refuses to bring up the kubelet or the runtime if a running etcd could then be replaced by one
+// with other data. Its manifest may have changed while nothing applied it.
+func (n *Node) checkRunningMembers(v view) error {
+	const hint = "compare the manifest's flags and volumes with the running container, and restore it if they differ; " +
+		"then start the service with systemctl"
+	files, _ := n.readManifests(n.manifests) // the kubelet starts none that cannot be read
+	for _, m := range files {
+		if m.pod == nil || m.pod.Role() != host.Etcd || !v[m.pod.Name].running {
+			continue
+		}
+		if err := n.checkEtcdStart(m.pod); err != nil {
+			return err
+		}
+		name := m.pod.Name
+		switch {
+		case keepsDataInContainer(m.pod):
+			return dataInContainer(name)
+		case !startedWith(v[name].args, m.pod):
+			return usererr.Hint(fmt.Errorf("%s runs with other flags than %s has", name, m.path), hint)
+		case name == string(host.Etcd) && n.isNewerThanProcess(m.path, host.Etcd):
+			// The flags do not show another hostPath, and a runtime that is down reports no flags.
+			return usererr.Hint(fmt.Errorf("%s has changed since %s started", m.path, name), hint)
+		}
+	}
+	return nil
+}
+
+func dataInContainer(name string) error {
+	return fmt.Errorf("the data directory of %s is not on a hostPath volume, so it may start empty", name)
 }
 
 func (r *restartEdit) hold(context.Context, view, txn.Direction) error {

@@ -17,6 +17,9 @@ func (c *credentialsEdit) planRenewal(ctx context.Context, f *edit.File) error {
 	if len(f.Changes) > 1 {
 		return errors.New("a renewal cannot be combined with other changes")
 	}
+	if err := c.node.checkNoUnfinishedEdit(anyProgram); err != nil {
+		return err
+	}
 	files := machine.DescribeFiles(machine.Config{Root: string(c.node.root)})
 	node := pki.Of(c.node.found, files, host.Tails{}, time.Now())
 	if node == nil {

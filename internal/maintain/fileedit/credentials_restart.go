@@ -106,9 +106,23 @@ func (n *Node) hasLoaded(r host.Role, file string) bool {
 func (c *credentialsEdit) review(ctx context.Context, d txn.Direction) review {
 	r := c.reviewRestarts(ctx, d)
 	if d == txn.Forward {
-		r.otherRefusal = c.checkDataBeforeStart(ctx)
+		r.otherRefusal = errors.Join(c.checkRunningPods(ctx), c.checkDataBeforeStart(ctx))
 	}
 	return r
+}
+
+// checkRunningPods refuses to restart a running pod whose configuration has broken since it was loaded.
+func (c *credentialsEdit) checkRunningPods(ctx context.Context) error {
+	for _, name := range c.restarted {
+		in := c.before[name]
+		if in.pod == nil || !in.running {
+			continue
+		}
+		if err := c.checkConfiguration(ctx, in); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkDataBeforeStart refuses to bring up an etcd that has lost its data, or an API server whose etcd lacks this node.
