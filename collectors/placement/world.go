@@ -11,6 +11,7 @@ import (
 	resourcev1 "k8s.io/api/resource/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -251,7 +252,7 @@ func (w *World) add(o objects.Object) {
 	switch o := o.(type) {
 	case *corev1.Node:
 		x := *o
-		x.ManagedFields = nil
+		x.ManagedFields = closingWrites(o)
 		x.Annotations = nil
 		if v := objects.ViewOf(o); v != objects.Whole {
 			objects.SetView(&x, v)
@@ -298,6 +299,18 @@ func (w *World) add(o objects.Object) {
 	case *appsv1.StatefulSet:
 		c.StatefulSets = append(c.StatefulSets, &appsv1.StatefulSet{ObjectMeta: bare(o.ObjectMeta), Spec: appsv1.StatefulSetSpec{Selector: o.Spec.Selector}})
 	}
+}
+
+// closingWrites returns the entries of managedFields that tell when a node was cordoned or tainted.
+// objects.Strip leaves a field set in no other entry.
+func closingWrites(node *corev1.Node) (entries []metav1.ManagedFieldsEntry) {
+	for _, entry := range node.ManagedFields {
+		if entry.FieldsV1 != nil {
+			kept := metav1.ManagedFieldsEntry{Time: entry.Time.DeepCopy(), FieldsV1: entry.FieldsV1.DeepCopy()}
+			entries = append(entries, kept)
+		}
+	}
+	return entries
 }
 
 // keep adds a copy that does not hold the page which the object came with.

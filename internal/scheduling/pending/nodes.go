@@ -22,6 +22,10 @@ const (
 	mostReopened = 100
 	// closedTogether is the time within which nodes count as closed by the same operation (heuristic).
 	closedTogether = 10 * time.Minute
+
+	// The fields that close a node, as managedFields names them.
+	cordonField = "f:unschedulable"
+	taintsField = "f:taints"
 )
 
 // A nodeEditor writes the changes of Node objects. For files it writes kubectl commands, because their reader may not
@@ -105,15 +109,20 @@ func (x Group) reopening(proved fit.Change) (Change, bool) {
 		}
 		names = append(names, e.Object.Name)
 	}
-	if closed := x.closedAlike(first); len(closed) > len(names) {
+	needed := slices.Clone(names)
+	closed, isTimed := x.closedAlike(first)
+	if len(closed) > 0 {
 		names = closed
 	}
-	if len(names) == 1 {
+	if len(names) == 1 && slices.Equal(names, needed) {
 		return Change{}, false
 	}
 	left := 0
 	nodes := "nodes " + checks.List(names, 3)
-	if len(names) == len(proved.Edits) && proved.Left > 0 {
+	if len(names) == 1 {
+		nodes = "node " + names[0]
+	}
+	if len(names) <= len(needed) && proved.Left > 0 {
 		left = proved.Left
 		nodes += stillPending(left)
 	}
@@ -124,38 +133,58 @@ func (x Group) reopening(proved fit.Change) (Change, bool) {
 		c = x.nodeEditor.untaint("remove taint "+first.Taint.Key+" from "+nodes, *first.Taint, names...)
 		c = c.unless(meantToRepel)
 	}
+	if len(names) > len(needed) && !isTimed {
+		c = c.unlessClosedApart()
+	}
 	c.Harm = proved.Harm
 	c.Node = proved.Node
 	c.Nodes = proved.Nodes
 	c.Edits = proved.Edits
 	c.Left = left
+	isLeftOut := func(name string) bool { return !slices.Contains(names, name) }
+	if slices.ContainsFunc(needed, isLeftOut) {
+		c.Node = names[0]
+		c.Edits = nil
+		for _, name := range names {
+			first.Object.Name = name
+			c.Edits = append(c.Edits, first)
+		}
+	}
 	return c, true
+}
+
+// unlessClosedApart adds the condition for nodes that may not have been closed together.
+func (c Change) unlessClosedApart() Change {
+	if c.Unless != "" {
+		c.Unless += ", or "
+	}
+	c.Unless += "one of these nodes was closed for a reason of its own"
+	return c
 }
 
 func stillPending(pods int) string {
 	return "; this alone still leaves " + checks.Count(pods, "pod") + " Pending"
 }
 
-// closedAlike returns the pod's candidate nodes if the cordon or the taint that an edit removes closes all of them.
-// It leaves out a node that is failing or being removed, and one that was closed long before the others.
-func (x Group) closedAlike(e fit.Edit) (names []string) {
-	key, field := corev1.TaintNodeUnschedulable, "f:unschedulable"
+// closedAlike returns the pod's candidate nodes if the cordon or the taint that an edit removes closes all of them,
+// filtered by closedAtOnce. It returns none for a taint that reserves a pool.
+func (x Group) closedAlike(e fit.Edit) (names []string, isTimed bool) {
+	field := cordonField
 	if e.Kind == fit.RemoveTaint {
-		key = e.Taint.Key
-		field = "f:taints"
+		if reserves(e.Taint.Key) {
+			return nil, false
+		}
+		field = taintsField
 	}
 	isClosed := func(node *corev1.Node) bool {
 		if e.Kind == fit.Uncordon {
 			return node.Spec.Unschedulable
 		}
 		return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
-			return t.Key == key && string(t.Effect) == e.Taint.Effect
+			return t.Key == e.Taint.Key && t.Value == e.Taint.Value && string(t.Effect) == e.Taint.Effect
 		})
 	}
-	isLeaving := func(t corev1.Taint) bool {
-		return t.Key != corev1.TaintNodeUnschedulable && (kube.IsManagedTaint(t.Key) || kube.IsAutoscalerTaint(t.Key))
-	}
-	var newest time.Time
+	var closed []*corev1.Node
 	for _, candidates := range x.near {
 		if standingOf(candidates) == controlPlane {
 			continue
@@ -163,23 +192,40 @@ func (x Group) closedAlike(e fit.Edit) (names []string) {
 		for _, name := range candidates.Nodes {
 			node := x.nodeEditor.node(name)
 			if !isClosed(node) {
-				return nil
+				return nil, false
 			}
-			if slices.ContainsFunc(node.Spec.Taints, isLeaving) {
-				continue
-			}
-			names = append(names, name)
-			if at := lastWritten(node, field); at.After(newest) {
-				newest = at
-			}
+			closed = append(closed, node)
 		}
 	}
-	names = slices.DeleteFunc(names, func(name string) bool {
-		at := lastWritten(x.nodeEditor.node(name), field)
-		return !at.IsZero() && newest.Sub(at) > closedTogether
-	})
+	names, isTimed = closedAtOnce(closed, field)
 	slices.Sort(names)
-	return names[:min(len(names), mostReopened)]
+	return names[:min(len(names), mostReopened)], isTimed
+}
+
+// closedAtOnce returns the nodes that the latest operation on a field has closed. It leaves out a node that is failing
+// or being removed, one that was closed long before the others, and one whose time is unknown.
+// If no node's time is known, it leaves out only the first sort, and isTimed is false.
+func closedAtOnce(nodes []*corev1.Node, field string) (names []string, isTimed bool) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), isLeaving)
+	var newest time.Time
+	for _, node := range nodes {
+		if at := lastWritten(node, field); at.After(newest) {
+			newest = at
+		}
+	}
+	for _, node := range nodes {
+		if newest.Sub(lastWritten(node, field)) <= closedTogether {
+			names = append(names, node.Name)
+		}
+	}
+	return names, !newest.IsZero()
+}
+
+// isLeaving reports whether a node is failing or being removed.
+func isLeaving(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
+		return t.Key != corev1.TaintNodeUnschedulable && (kube.IsManagedTaint(t.Key) || kube.IsAutoscalerTaint(t.Key))
+	})
 }
 
 // lastWritten returns the time of the newest entry of managedFields that has a field. It is zero if there is none.

@@ -2,12 +2,15 @@ package pending
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/collectors/placement"
+	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
 )
 
@@ -24,6 +27,7 @@ func cordonedNode(name string, ago time.Duration, taints ...corev1.Taint) *corev
 func TestNodesThatWereClosedTogetherAreReopenedTogether(t *testing.T) {
 	maintenance := corev1.Taint{Key: "example.com/maintenance", Effect: corev1.TaintEffectNoSchedule}
 	evicting := corev1.Taint{Key: maintenance.Key, Effect: corev1.TaintEffectNoExecute}
+	otherValue := corev1.Taint{Key: maintenance.Key, Value: "disk", Effect: maintenance.Effect}
 	unreachable := corev1.Taint{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}
 	uncordon := fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "a"}}
 	untaint := fit.Edit{
@@ -54,6 +58,16 @@ func TestNodesThatWereClosedTogetherAreReopenedTogether(t *testing.T) {
 			name: "one is down", edit: uncordon, third: cordonedNode("c", 0, unreachable),
 			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
 		},
+		{
+			name: "the time of one is unknown", edit: uncordon, third: untimedNode("c"),
+			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
+		},
+		{
+			name: "the model chose the one that was cordoned long before", third: cordonedNode("c", 48*time.Hour),
+			edit: fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "c"}},
+			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
+		},
+		{name: "one has another value", edit: untaint, third: cordonedNode("c", 0, otherValue)},
 		{name: "one is open", edit: uncordon, third: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "c"}}},
 		{
 			name: "all are tainted", edit: untaint, third: cordonedNode("c", 0, maintenance),
@@ -84,5 +98,49 @@ func TestALabelValueStaysAString(t *testing.T) {
 		if got := labelValue(value); got != want {
 			t.Errorf("got %s for %q, want %s", got, value, want)
 		}
+	}
+}
+
+func untimedNode(name string) *corev1.Node {
+	node := cordonedNode(name, 0)
+	node.ManagedFields = nil
+	return node
+}
+
+func groupOn(a, b *corev1.Node) Group {
+	return Group{
+		near:       []fit.Group{{Nodes: []string{a.Name, b.Name}}},
+		nodeEditor: nodeEditor{nodes: []*corev1.Node{a, b}, isCluster: true},
+	}
+}
+
+func TestNodesWithoutTimesAreReopenedOnACondition(t *testing.T) {
+	edits := []fit.Edit{{Kind: fit.Uncordon, Object: fit.Ref{Name: "a"}}}
+	change, _ := groupOn(untimedNode("a"), untimedNode("b")).reopening(fit.Change{Edits: edits})
+	if !strings.Contains(change.Unless, "a reason of its own") {
+		t.Errorf("got the condition %q", change.Unless)
+	}
+}
+
+func TestAReservingTaintIsRemovedFromNoOtherNode(t *testing.T) {
+	taint := corev1.Taint{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}
+	removed := &fit.Taint{Key: taint.Key, Effect: string(taint.Effect)}
+	edits := []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Name: "a"}, Taint: removed}}
+	group := groupOn(cordonedNode("a", 0, taint), cordonedNode("b", 0, taint))
+	if change, ok := group.reopening(fit.Change{Edits: edits}); ok {
+		t.Errorf("got %q", change.Summary)
+	}
+}
+
+func TestLeavingAndOldNodesStayCordoned(t *testing.T) {
+	var g grouper
+	g.in.World = &placement.World{SeenNodes: []*corev1.Node{
+		cordonedNode("a", 0),
+		cordonedNode("old", 48*time.Hour),
+		cordonedNode("leaving", 0, corev1.Taint{Key: "ToBeDeletedByClusterAutoscaler"}),
+	}}
+	change, _ := g.reopen(Group{said: []pods.Reason{{Kind: pods.Cordoned, Nodes: 3}}})
+	if got := change.settled().Commands; !slices.Equal(got, []string{"kubectl uncordon a"}) {
+		t.Errorf("got %q", got)
 	}
 }

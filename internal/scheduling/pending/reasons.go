@@ -127,6 +127,7 @@ func reasonAdvice(x Group, s subject) Change {
 }
 
 // reopen names the nodes where they are known without their pods, and a cordon or one taint closes every worker.
+// It names only those that closedAtOnce returns.
 func (g *grouper) reopen(x Group) (Change, bool) {
 	reasons := x.reasons()
 	if g.in.World == nil || len(reasons) != 1 {
@@ -136,7 +137,7 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 	if !cordon && (key == "" || key == fargate || reserves(key) || kube.IsManagedTaint(key)) {
 		return Change{}, false
 	}
-	var names []string
+	var closed []*corev1.Node
 	for _, n := range g.in.World.SeenNodes {
 		has := func(match func(string) bool) bool {
 			return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return match(t.Key) })
@@ -144,19 +145,36 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 		switch {
 		case has(kube.IsControlPlaneTaint):
 		case cordon && n.Spec.Unschedulable, !cordon && has(func(k string) bool { return k == key }):
-			names = append(names, n.Name)
+			closed = append(closed, n)
 		default:
 			return Change{}, false
 		}
 	}
+	field := taintsField
+	if cordon {
+		field = cordonField
+	}
+	names, isTimed := closedAtOnce(closed, field)
 	if len(names) == 0 || len(names) > mostReopened {
 		return Change{}, false
 	}
-	if cordon {
-		return g.nodeEditor().uncordon("uncordon the worker nodes", names...), true
+	uncordoned := "the worker nodes"
+	untainted := "all worker nodes"
+	if len(names) < len(closed) {
+		uncordoned = checks.List(names, 3)
+		untainted = uncordoned
 	}
-	c := g.nodeEditor().untaint("remove the taint "+key+" from all worker nodes", fit.Taint{Key: key}, names...)
-	return c.when("the taint is no longer needed"), true
+	var c Change
+	if cordon {
+		c = g.nodeEditor().uncordon("uncordon "+uncordoned, names...)
+	} else {
+		c = g.nodeEditor().untaint("remove the taint "+key+" from "+untainted, fit.Taint{Key: key}, names...)
+		c = c.when("the taint is no longer needed")
+	}
+	if len(names) > 1 && !isTimed {
+		c = c.unlessClosedApart()
+	}
+	return c, true
 }
 
 // reasons returns the relevant reasons, the deciding one first.
