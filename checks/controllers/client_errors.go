@@ -216,12 +216,12 @@ func lacksAccounts(r leases.Rights) bool {
 func restoreBindings(r leases.Rights) []checks.Remedy {
 	var names []string
 	for _, account := range r.Barred {
-		names = append(names, defaults.ControllerPrefix+account)
+		names = append(names, edit.RBACName("ClusterRoleBinding", defaults.ControllerPrefix+account))
 	}
 	// Of a controller manager whose controllers have their own accounts, only these two come from its binding.
 	own := slices.Contains(r.Denied, "list pods") && slices.Contains(r.Denied, "create serviceaccounts/token")
 	if own || len(r.Barred) == 0 && 2*len(r.Denied) > r.Asked {
-		names = append(names, r.User)
+		names = append(names, edit.RBACName("ClusterRoleBinding", r.User))
 	}
 	if len(names) == 0 || r.Why != "" { // the role itself is missing
 		return nil

@@ -267,7 +267,7 @@ func (d *difference) recreated(want defaults.Default, whose string) []checks.Rem
 // rebound is the repair of a binding that refers to another role. Its roleRef cannot be edited.
 func (d *difference) rebound(want defaults.Default) []checks.Remedy {
 	if d.hold == "" || d.hold == defaults.Revocable {
-		action := &edit.RBACDefaults{Names: []string{want.Name}}
+		action := &edit.RBACDefaults{Names: []string{edit.RBACName(want.Kind, want.Name)}}
 		repair := restoreDefaults("grant "+want.Role.String()+" again in a second binding", action)
 		repair.Unless = onPurpose
 		return []checks.Remedy{repair}

@@ -8,25 +8,21 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
-// longestNameList is how many characters the names in a command may have. With more, the command has none.
-const longestNameList = 120
-
 // restoreTogether gives the differences of the default RBAC policy one repair, if there are several. That repair
-// leaves out those that may be deliberate.
+// covers only what the control plane needs, because any other difference may be deliberate.
 func restoreTogether(differences []difference, history healthy.History) {
 	var lost []*difference
-	var deliberate []string
 	for i := range differences {
 		d := &differences[i]
 		d.identify()
 		switch {
 		case d.hold != "":
 		case d.recordedIn(history) != nil && !d.dangling: // the last healthy run had it too
-			deliberate = append(deliberate, d.ref.Name)
-		default:
+		case d.Needed, d.dangling, strings.HasPrefix(d.ref.Name, defaults.ControllerPrefix):
 			lost = append(lost, d)
 		}
 	}
@@ -36,18 +32,14 @@ func restoreTogether(differences []difference, history healthy.History) {
 	var names []string
 	missing := map[string]int{} // by kind
 	for _, d := range lost {
-		if !slices.Contains(names, d.ref.Name) {
-			names = append(names, d.ref.Name)
+		if name := edit.RBACName(d.ref.Kind, d.ref.Name); !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 		if d.object == nil {
 			missing[d.ref.Kind]++
 		}
 	}
 	action := &edit.RBACDefaults{Names: names}
-	if len(strings.Join(names, " ")) > longestNameList {
-		isLost := func(name string) bool { return slices.Contains(names, name) }
-		action = &edit.RBACDefaults{Except: slices.DeleteFunc(deliberate, isLost)}
-	}
 	title := fmt.Sprintf("restore the %d default roles and bindings that are missing or incomplete", len(lost))
 	if kind := lost[0].ref.Kind; missing[kind] == len(lost) {
 		title = fmt.Sprintf("create the %d missing default %ss again", len(lost), kind)

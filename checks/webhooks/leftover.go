@@ -12,15 +12,18 @@ import (
 // leftoverReason says why a webhook counts as left over.
 const leftoverReason = "namespace %s is gone or has no workload, so an uninstall has probably left the webhook behind"
 
-// areLeftovers reports whether the backends of all the webhooks are gone for good.
+// areLeftovers reports whether the backends of all the webhooks seem to be gone for good.
 func areLeftovers(p *checks.Pass, hooks []hook) bool {
 	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
-	mayComeBack := func(h hook) bool { return !slices.Contains(uninstalled, h.Service.ID()) || !plain(h.Name) }
+	mayComeBack := func(h hook) bool {
+		isManaged := slices.Contains([]edit.Tool{edit.ArgoCD, edit.Flux, edit.OLM}, h.Owner.Tool)
+		return isManaged || !slices.Contains(uninstalled, h.Service.ID()) || !plain(h.Name)
+	}
 	return !slices.ContainsFunc(hooks, mayComeBack)
 }
 
-// removeLeftovers returns the repairs of some webhooks of a configuration whose backend is gone for good.
-// A bypass is not among them, because it would leave a webhook that can never work.
+// removeLeftovers returns the repairs of some webhooks of a configuration whose backend seems to be gone for good.
+// The second is for a backend that was lost by accident.
 func removeLeftovers(c configuration, leftovers []hook) []checks.Remedy {
 	first := leftovers[0]
 	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: first.Owner}
@@ -44,8 +47,9 @@ func removeLeftovers(c configuration, leftovers []hook) []checks.Remedy {
 	givesUp := "the " + purpose + " of requests by " + checks.List(names, 2) + ", until its software is installed again"
 	return []checks.Remedy{{
 		Title:  title,
+		If:     "its software was uninstalled on purpose",
 		Action: action,
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal, GivesUp: givesUp},
-	}}
+	}, reinstall}
 }

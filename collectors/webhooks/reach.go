@@ -26,6 +26,8 @@ type Range struct {
 type Reaches struct {
 	Of  []Range
 	All int
+
+	isPartial bool // the list may lack namespaces
 }
 
 // Reach holds webhooks' namespace selectors against the namespaces there are.
@@ -45,10 +47,11 @@ var Reach = &collectors.Fact[Reaches]{
 		r := Reaches{Of: make([]Range, len(hs))}
 		return collectors.Folder[Reaches]{
 			Add: func(_ int, o objects.Object) { r.add(hs, o.(*corev1.Namespace)) },
-			Done: func([]collectors.Answered) (Reaches, error) {
+			Done: func(answers []collectors.Answered) (Reaches, error) {
 				if gap != nil {
 					return Reaches{}, gap
 				}
+				r.isPartial = len(answers) > 0 && answers[0].Partial
 				return r, nil
 			},
 		}

@@ -70,14 +70,14 @@ type missingService struct {
 	hasNamespace bool
 }
 
-// missingServices returns none for files, because nobody knows what they leave out. It also skips a Service with a
-// namesake, because the webhook may only name the wrong namespace.
+// missingServices returns none for files or a partial list of namespaces, because nobody knows what they leave out.
+// It also skips a Service with a namesake, because the webhook may only name the wrong namespace.
 func missingServices(s *collectors.Snapshot) (missing []missingService) {
 	access, _ := cluster.HowReached.One(s)
 	hooks, _ := Configured.One(s)
 	backends, backendsGap := Backends.One(s)
 	reach, reachGap := Reach.One(s)
-	if access.Server == "" || backendsGap != nil || reachGap != nil || reach.All == 0 {
+	if access.Server == "" || backendsGap != nil || reachGap != nil || reach.All == 0 || reach.isPartial {
 		return nil
 	}
 	for i, hook := range hooks {

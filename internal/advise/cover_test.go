@@ -145,13 +145,20 @@ func clusterWithout(isDeleted func(name string) bool) string {
 
 func TestOneRepairCoversTheDefaultRBACPolicy(t *testing.T) {
 	const jobs, replicas = "system:controller:job-controller", "system:controller:replicaset-controller"
+	const binding = " clusterrolebinding/"
+	all := "rbac-defaults"
+	for _, d := range defaults.Upstream(37) {
+		if d.Kind == "ClusterRoleBinding" && strings.HasPrefix(d.Name, defaults.ControllerPrefix) {
+			all += binding + d.Name
+		}
+	}
 	for _, tt := range []struct {
 		name      string
 		isDeleted func(string) bool
 		want      string
 	}{
-		{"many", func(name string) bool { return strings.HasPrefix(name, defaults.ControllerPrefix) }, "rbac-defaults"},
-		{"two", func(name string) bool { return name == jobs || name == replicas }, "rbac-defaults " + jobs + " " + replicas},
+		{"many", func(name string) bool { return strings.HasPrefix(name, defaults.ControllerPrefix) }, all},
+		{"two", func(name string) bool { return name == jobs || name == replicas }, "rbac-defaults" + binding + jobs + binding + replicas},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			// This cluster is hardened, which the repair must not undo.
@@ -164,5 +171,25 @@ func TestOneRepairCoversTheDefaultRBACPolicy(t *testing.T) {
 				t.Errorf("%q needs a decision", repairs[0][0].Title())
 			}
 		})
+	}
+}
+
+func TestALeftoverIsDeletedOnACondition(t *testing.T) {
+	const admission = "-- list kube:/apis/admissionregistration.k8s.io/v1/"
+	caseOf := func(metadata string) string {
+		return admission + "mutatingwebhookconfigurations --\n" +
+			admission + "validatingwebhookconfigurations --\n" + configuration(metadata, "gate") +
+			"-- list kube:/apis/apiextensions.k8s.io/v1/customresourcedefinitions --\n" +
+			"-- list kube:/api/v1/namespaces/addon/services?fieldSelector=metadata.name%3Dgate --\n" +
+			"-- list kube:/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io%2Fservice-name+in+%28gate%29 --\n" +
+			"-- list kube:/api/v1/namespaces --\nmetadata: {name: kube-system}\n"
+	}
+	first := firstRepairs(t, caseOf("validate"), webhooks.BackendMissing)[0][0]
+	if !strings.HasSuffix(first.Line.Text, "--delete") || !first.Conditional() {
+		t.Errorf("got %q with the conditions %v", first.Line.Text, first.Needs)
+	}
+	managed := caseOf("validate, labels: {argocd.argoproj.io/instance: gate}")
+	if got := commandsOf(firstRepairs(t, managed, webhooks.BackendMissing)); strings.Contains(got[0], "--delete") {
+		t.Errorf("got %q for a configuration that Argo CD manages", got)
 	}
 }

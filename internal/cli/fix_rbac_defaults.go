@@ -11,10 +11,11 @@ func (a *app) fixRBACDefaults() *cobra.Command {
 	var f editFlags
 	var selection edit.RBACDefaults
 	cmd := &cobra.Command{
-		Use:   "rbac-defaults [NAME...]",
+		Use:   "rbac-defaults [[KIND/]NAME...]",
 		Short: "Restore the default roles and bindings",
 		Long: `Create the missing default roles and bindings of Kubernetes and kubeadm, and add
 the rules and subjects that they have lost. With names, restore only those.
+A name without a kind selects both the role and the binding.
 
 It removes nothing, and never grants anonymous access. It skips an object that
 is annotated rbac.authorization.kubernetes.io/autoupdate: "false". kubeadm's
@@ -22,7 +23,7 @@ bindings for administrators and joining nodes are restored only if named.
 
 ` + editExitCodes,
 		Example: `  ktriage fix rbac-defaults --dry-run
-  ktriage fix rbac-defaults system:kube-scheduler system:volume-scheduler`,
+  ktriage fix rbac-defaults clusterrolebinding/system:kube-scheduler`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			selection.Names = args

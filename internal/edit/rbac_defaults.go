@@ -4,7 +4,8 @@ import "strings"
 
 // RBACDefaults restores the roles and bindings that Kubernetes and kubeadm create.
 type RBACDefaults struct {
-	// Names selects the roles and bindings. Without any, the edit covers all that may be restored without being named.
+	// Names selects the roles and bindings, as kind/name or by a name for all kinds.
+	// Without any, the edit covers all that may be restored without being named.
 	Names []string
 	// Except names those to leave as they are.
 	Except []string
@@ -17,4 +18,9 @@ func (r *RBACDefaults) Args() []string {
 		args = append(args, "--except="+strings.Join(r.Except, ","))
 	}
 	return args
+}
+
+// RBACName returns the name that selects a role or a binding of only one kind.
+func RBACName(kind, name string) string {
+	return strings.ToLower(kind) + "/" + name
 }

@@ -88,7 +88,7 @@ func TestStepsFitTheFault(t *testing.T) {
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
-		{"kcm-controller-forbidden", `^: ktriage fix rbac-defaults system:controller:replicaset-controller\n`, "certs"},
+		{"kcm-controller-forbidden", `^: ktriage fix rbac-defaults clusterrolebinding/system:controller:replicaset-controller\n`, "certs"},
 		{"scheduler-forbidden", `: ktriage fix restart kube-apiserver --ssh=cp-1\n`, "certs"}, // it has no access reviews to say which binding is gone
 		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
 		{"kubeadm/kubeconfig-path", `^cp-1: ktriage fix manifest kube-controller-manager --set-flag kubeconfig=/etc/kubernetes/controller-manager.conf\n`, "vi "},

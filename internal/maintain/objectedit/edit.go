@@ -65,6 +65,8 @@ type object struct {
 	written bool
 	uid     types.UID
 	wanted  document
+	// mayBeWritten is set if the first write failed in a way that does not rule out its effect.
+	mayBeWritten bool
 }
 
 // UnmarshalJSON reads an object that may have been written.
@@ -281,7 +283,13 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		e.inventory = e.takeInventory(ctx, e.last().either())
 	}
 	for i, x := range objects {
+		if d == txn.Back && !x.written && !x.mayBeWritten { // whatever is there now is somebody else's
+			continue
+		}
 		result, err := e.put(ctx, x, d, strict)
+		if d == txn.Forward && err != nil && !errors.Is(err, txn.ErrChanged) {
+			x.mayBeWritten = true
+		}
 		switch {
 		case errors.Is(err, txn.ErrChanged) && i > 0:
 			return errors.New(x.Path + ": " + err.Error()) // ErrChanged would promise that nothing was written

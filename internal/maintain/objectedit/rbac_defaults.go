@@ -76,15 +76,16 @@ func (c *Cluster) PlanRBACDefaults(ctx context.Context, selection *edit.RBACDefa
 // new binding against its role.
 func selectDefaults(policy []defaults.Default, selection *edit.RBACDefaults) ([]defaults.Default, error) {
 	for _, name := range slices.Concat(selection.Names, selection.Except) {
-		if !slices.ContainsFunc(policy, func(d defaults.Default) bool { return d.Name == name }) {
+		if !slices.ContainsFunc(policy, func(d defaults.Default) bool { return selects(name, d) }) {
 			return nil, usererr.Usagef("%q is not a default role or binding of this cluster", name)
 		}
 	}
 	var roles, bindings []defaults.Default
 	for _, d := range policy {
-		isIncluded := len(selection.Names) == 0 || slices.Contains(selection.Names, d.Name)
+		selectsIt := func(name string) bool { return selects(name, d) }
+		isIncluded := len(selection.Names) == 0 || slices.ContainsFunc(selection.Names, selectsIt)
 		switch {
-		case !isIncluded || slices.Contains(selection.Except, d.Name):
+		case !isIncluded || slices.ContainsFunc(selection.Except, selectsIt):
 		case d.Binding():
 			bindings = append(bindings, d)
 		default:
@@ -92,6 +93,11 @@ func selectDefaults(policy []defaults.Default, selection *edit.RBACDefaults) ([]
 		}
 	}
 	return append(roles, bindings...), nil
+}
+
+// selects reports whether an argument names a default, with or without its kind.
+func selects(name string, d defaults.Default) bool {
+	return name == d.Name || name == edit.RBACName(d.Kind, d.Name)
 }
 
 // restorationOf returns what a default needs, or false if the cluster grants all of it.

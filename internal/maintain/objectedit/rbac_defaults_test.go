@@ -177,3 +177,31 @@ func TestOnlyTheClustersFeaturesAreRestored(t *testing.T) {
 	delete(s.objects, clusterBindings+jobController)
 	s.want(s.restoreDefaults(edit.RBACDefaults{}), string(defaults.Uncertain))
 }
+
+func TestAKindSelectsOnlyTheBinding(t *testing.T) {
+	s := newKubeadmServer(t)
+	s.change(clusterRoles+jobController, "rules", []any{})
+	trimmed := s.rbacText()
+	delete(s.objects, clusterBindings+jobController)
+	s.want(s.restoreDefaults(edit.RBACDefaults{Names: []string{"clusterrolebinding/" + jobController}}), "")
+	s.wantRBAC(trimmed)
+}
+
+func TestGoingBackKeepsWhatSomebodyElseCreated(t *testing.T) {
+	s := newKubeadmServer(t)
+	healthy := maps.Clone(s.objects)
+	s.deleteControllerBindings()
+	e, err := s.cluster.PlanRBACDefaults(t.Context(), &edit.RBACDefaults{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range e.Objects[1:3] { // the first fails, and the second is never attempted
+		s.objects[x.Path] = healthy[x.Path]
+	}
+	want := s.rbacText()
+	if err := e.Write(t.Context(), txn.Forward); err == nil {
+		t.Fatal("the edit did not notice the new object")
+	}
+	s.want(e.Write(t.Context(), txn.Back), "")
+	s.wantRBAC(want)
+}
