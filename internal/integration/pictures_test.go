@@ -41,6 +41,24 @@ func TestPicturesOfTheTerminalAreCurrent(t *testing.T) {
 	}
 }
 
+// A repair needs a cluster, so its picture is drawn from the output of a run on the kubeadm lab, with its colours.
+func TestPicturesOfARepairAreCurrent(t *testing.T) {
+	session, err := os.ReadFile("testdata/fix-session.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := termsvg.Render("ktriage fix", string(session))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *update {
+		writeImageFile(t, "fix.svg", want)
+	}
+	if !bytes.Equal(readImageFile(t, "fix.svg"), want) {
+		t.Error("docs/images/fix.svg does not show testdata/fix-session.txt; run make docs")
+	}
+}
+
 // A screenshot depends on the browser and its fonts. So the test compares a digest of the pictured HTML,
 // and -update starts Chromium only if that digest has changed.
 func TestPicturesOfTheHTMLReportAreCurrent(t *testing.T) {

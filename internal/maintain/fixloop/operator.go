@@ -27,7 +27,7 @@ func (o operator) End(record *sequence.Record, step int, output string) {
 		for line := range strings.Lines(output) {
 			switch line = strings.TrimSuffix(line, "\n"); {
 			case strings.HasPrefix(line, txn.UndoLead+":"): // the plan has one command for that
-			case strings.HasPrefix(line, " "), strings.Contains(line, "ktriage "): // a list or a command
+			case strings.HasPrefix(line, " "), strings.Contains(line, "ktriage fix "): // a list or a command
 				fixview.Output(s, indent, line)
 			default:
 				s.Hang(indent, layout.Plain, line)

@@ -221,9 +221,9 @@ func (b Baseline) functionEvidence(after *report.Report) (working, unproven []st
 	for _, name := range b.Functions {
 		i := slices.IndexFunc(after.Functions, func(f function.Status) bool { return f.Name == name })
 		if i >= 0 && after.Functions[i].State == function.Works {
-			labels = append(labels, name.Label())
+			labels = append(labels, name.Noun())
 		} else {
-			unproven = append(unproven, "not seen to work: "+name.Label())
+			unproven = append(unproven, "not seen to work: "+name.Noun())
 		}
 	}
 	if len(labels) > 0 {
