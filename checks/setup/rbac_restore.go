@@ -22,7 +22,7 @@ func restoreTogether(differences []difference, history healthy.History) {
 		switch {
 		case d.hold != "":
 		case d.recordedIn(history) != nil && !d.dangling: // the last healthy run had it too
-		case d.Needed, d.dangling, strings.HasPrefix(d.ref.Name, defaults.ControllerPrefix):
+		case d.Needed, d.dangling, isOfController(d):
 			lost = append(lost, d)
 		}
 	}
@@ -32,7 +32,11 @@ func restoreTogether(differences []difference, history healthy.History) {
 	var names []string
 	missing := map[string]int{} // by kind
 	for _, d := range lost {
-		if name := edit.RBACName(d.ref.Kind, d.ref.Name); !slices.Contains(names, name) {
+		name := edit.RBACName(d.ref.Kind, d.ref.Name)
+		if isOfController(d) && coversControllers(lost, differences, d.ref.Kind) {
+			name = edit.RBACName(d.ref.Kind, defaults.ControllerPrefix+"*")
+		}
+		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 		if d.object == nil {
@@ -50,6 +54,28 @@ func restoreTogether(differences []difference, history healthy.History) {
 			d.headline = fmt.Sprintf("is one of %d default %ss that do not exist", count, d.ref.Kind)
 		}
 	}
+}
+
+func isOfController(d *difference) bool { return strings.HasPrefix(d.ref.Name, defaults.ControllerPrefix) }
+
+// mostNamedControllers keeps the command short.
+const mostNamedControllers = 2
+
+// coversControllers reports whether a pattern can stand for the controllers' objects of one kind: many are lost, and none
+// differs on purpose.
+func coversControllers(lost []*difference, differences []difference, kind string) bool {
+	count := 0
+	for i := range differences {
+		d := &differences[i]
+		if d.ref.Kind != kind || !isOfController(d) {
+			continue
+		}
+		if !slices.Contains(lost, d) {
+			return false
+		}
+		count++
+	}
+	return count > mostNamedControllers
 }
 
 // restoreDefaults needs no decision, because it only grants what a new cluster grants.

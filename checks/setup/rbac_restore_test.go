@@ -24,3 +24,21 @@ func TestTheSharedRepairLeavesOutWhatMayBeDeliberate(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAPatternStandsForManyControllersUnlessOneIsHeld(t *testing.T) {
+	var differences []difference
+	for _, name := range []string{"a", "b", "c", "d"} {
+		differences = append(differences, difference{ref: objects.Ref{Kind: "ClusterRoleBinding", Name: "system:controller:" + name}})
+	}
+	names := func() string {
+		restoreTogether(differences, healthy.History{})
+		return strings.Join(differences[0].sharedRepair[0].Action.Args()[2:], " ")
+	}
+	if got := names(); got != "clusterrolebinding/system:controller:*" {
+		t.Errorf("got %q", got)
+	}
+	differences[3].hold = "protected"
+	if got := names(); strings.Count(got, "clusterrolebinding/") != 3 || strings.ContainsAny(got, "*") {
+		t.Errorf("with a held binding: got %q", got)
+	}
+}

@@ -15,7 +15,8 @@ func (a *app) fixRBACDefaults() *cobra.Command {
 		Short: "Restore the default roles and bindings",
 		Long: `Create the missing default roles and bindings of Kubernetes and kubeadm, and add
 the rules and subjects that they have lost. With names, restore only those.
-A name without a kind selects both the role and the binding.
+A name without a kind selects both the role and the binding. A final * matches
+the rest of a name.
 
 It removes nothing, and never grants anonymous access. It skips an object that
 is annotated rbac.authorization.kubernetes.io/autoupdate: "false". kubeadm's

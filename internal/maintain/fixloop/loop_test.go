@@ -282,3 +282,13 @@ func TestSwitchOfContextStopsThePlan(t *testing.T) {
 	s.expect("", true, `the plan is for context "prod"`, `but context "staging"`)(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t)
 }
+
+func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "object a/1"})
+	s := c.session(t, false)
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		defer func() { c.applied = nil }()
+		return c.diagnose(ctx, view)
+	}
+	s.expect(outcome.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), c.planID()))
+}

@@ -34,10 +34,31 @@ func (l *Loop) await(ctx context.Context, before outcome.Baseline, view run.Doct
 		} else {
 			result = before.Judge(l.latest)
 		}
+		if result.Verdict == outcome.Fixed {
+			result = l.confirmFixed(ctx, before, view, result)
+		}
 		return result.Verdict == outcome.Fixed || ctx.Err() != nil, nil
 	}, noteObstacle)
 	l.Console.EraseProgress()
 	return result
+}
+
+// confirmFixed takes a short second look. A diagnosis lists objects when its window begins, so it misses a fault that
+// returns during the window, such as a webhook that a GitOps controller creates again.
+func (l *Loop) confirmFixed(ctx context.Context, before outcome.Baseline, view run.DoctorOptions, fixed outcome.Outcome) outcome.Outcome {
+	view.Source.Window = time.Second
+	view.Source.WindowSet = true
+	view.Source.Probe.On = false
+	view.Deep = false
+	rep, err := l.Diagnose(ctx, view)
+	if err != nil || ctx.Err() != nil {
+		return fixed
+	}
+	if again := before.Judge(rep); again.Verdict == outcome.NotFixed {
+		l.latest = rep
+		return again
+	}
+	return fixed
 }
 
 // progress writes a line that a terminal erases again.

@@ -51,7 +51,8 @@ func (c *Cluster) PlanRBACDefaults(ctx context.Context, selection *edit.RBACDefa
 			continue
 		}
 		hold := state.have.HoldOn(want)
-		isOverruled := hold == defaults.Revocable && len(selection.Names) > 0
+		isNamed := slices.ContainsFunc(selection.Names, func(name string) bool { return namesExactly(name, want) })
+		isOverruled := hold == defaults.Revocable && isNamed
 		if hold != "" && !isOverruled {
 			held[hold] = append(held[hold], want.Ref.String())
 			continue
@@ -95,8 +96,16 @@ func selectDefaults(policy []defaults.Default, selection *edit.RBACDefaults) ([]
 	return append(roles, bindings...), nil
 }
 
-// selects reports whether an argument names a default, with or without its kind.
+// selects reports whether an argument names a default. A final * stands for the rest of a name.
 func selects(name string, d defaults.Default) bool {
+	if prefix, isPattern := strings.CutSuffix(name, "*"); isPattern {
+		return strings.HasPrefix(d.Name, prefix) || strings.HasPrefix(edit.RBACName(d.Kind, d.Name), prefix)
+	}
+	return namesExactly(name, d)
+}
+
+// namesExactly accepts a name with or without its kind.
+func namesExactly(name string, d defaults.Default) bool {
 	return name == d.Name || name == edit.RBACName(d.Kind, d.Name)
 }
 
