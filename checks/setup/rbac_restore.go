@@ -56,7 +56,9 @@ func restoreTogether(differences []difference, history healthy.History) {
 	}
 }
 
-func isOfController(d *difference) bool { return strings.HasPrefix(d.ref.Name, defaults.ControllerPrefix) }
+func isOfController(d *difference) bool {
+	return strings.HasPrefix(d.ref.Name, defaults.ControllerPrefix)
+}
 
 // mostNamedControllers keeps the command short.
 const mostNamedControllers = 2

@@ -107,7 +107,9 @@ func machinesOf(step matrix.Remedy, nodes []kubeadm.Machine) ([]string, error) {
 func withPlanCommand(problem matrix.Problem, lines []Line) []Line {
 	for _, plan := range problem.Plans {
 		n := len(plan.Steps)
-		isLineOf := func(step int, line Line) bool { return step < len(problem.Steps) && problem.Steps[step].Command == line.Command }
+		isLineOf := func(step int, line Line) bool {
+			return step < len(problem.Steps) && problem.Steps[step].Command == line.Command
+		}
 		if n > 0 && n <= len(lines) && slices.EqualFunc(plan.Steps, lines[:n], isLineOf) {
 			return append([]Line{{lines[0].Machine, plan.Command}}, lines[n:]...)
 		}
