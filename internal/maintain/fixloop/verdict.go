@@ -96,8 +96,12 @@ func (l *Loop) addSequel(s *layout.Screen, record *sequence.Record, result outco
 	case result.Verdict == outcome.CannotTell:
 		s.Command("Next", l.doctorCommand())
 	}
+	undo := answer.Line{Text: "The changes are kept. To take them back:", Command: l.undoCommand(record)}
+	if record.Stage != sequence.Applied { // a node may have restored its file by itself
+		undo.Text = "To take back any edit that is still in effect:"
+	}
 	if record.CanUndo() {
-		part.Row(s, "Undo", answer.Line{Text: "The changes are kept. To take them back:", Command: l.undoCommand(record)})
+		part.Row(s, "Undo", undo)
 	}
 }
 

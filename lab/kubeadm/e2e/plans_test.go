@@ -39,7 +39,8 @@ const (
 	bindingContent = "kubectl get clusterrolebindings -o json | jq -S '[.items[] | {name: .metadata.name, roleRef, subjects}]'"
 
 	// unquotedColon makes YAML read a new flag as a map.
-	unquotedColon = `sed 's|^    - kube-apiserver$|&\n    - --audit-log-maxage=3\n    - --oidc-username-prefix=sso:|' ` + apiServerManifest + ` >/tmp/edited
+	unquotedColon = `sed 's|^    - kube-apiserver$|&\n    - --oidc-issuer-url=https://cp-1:5556\n    - --oidc-client-id=lab\n    - --oidc-username-prefix=sso:|' ` +
+		apiServerManifest + ` >/tmp/edited
 		mv /tmp/edited ` + apiServerManifest
 )
 
@@ -177,5 +178,5 @@ func testOfferedSSH(t *testing.T, lab *kubeadm.Lab) {
 	must(t, node.Run(ctx, unquotedColon))
 	must(t, node.Await(ctx, "! kubectl --request-timeout=3s get --raw /version"))
 	typed(t, lab.Workstation, onTerminal("ktriage fix", "y", "y"), 0, "with ssh and sudo", "FIXED  The problem is gone")
-	must(t, node.Run(ctx, "pgrep -af '^kube-apiserver' | grep -e --audit-log-maxage=3 | grep -e --oidc-username-prefix=sso:"))
+	must(t, node.Run(ctx, "pgrep -af '^kube-apiserver' | grep -e --oidc-client-id=lab | grep -e --oidc-username-prefix=sso:"))
 }
