@@ -146,12 +146,7 @@ func clusterWithout(isDeleted func(name string) bool) string {
 func TestOneRepairCoversTheDefaultRBACPolicy(t *testing.T) {
 	const jobs, replicas = "system:controller:job-controller", "system:controller:replicaset-controller"
 	const binding = " clusterrolebinding/"
-	all := "rbac-defaults"
-	for _, d := range defaults.Upstream(37) {
-		if d.Kind == "ClusterRoleBinding" && strings.HasPrefix(d.Name, defaults.ControllerPrefix) {
-			all += binding + d.Name
-		}
-	}
+	const all = "rbac-defaults 'clusterrolebinding/system:controller:*'"
 	for _, tt := range []struct {
 		name      string
 		isDeleted func(string) bool

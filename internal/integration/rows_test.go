@@ -25,7 +25,7 @@ func TestRowsFitTheFault(t *testing.T) {
 		{"postmortems/pm2-authz-webhook-wrong", `no --authorization-config or --authorization-webhook.* (Fix|Next) (1\. )?repair the webhook`, `jsonpath`},
 		{"kcm-forbidden", `this restarts the only API server`, `API errors in`},
 		{"etcd-node-cut-off", ` /maintenance/status .* no route`, `["“]`},
-		{"postmortems/pm1-etcd-split-brain", `restart.* on cp-3\)\. Do this only if an API server used that member\. Also restart every other API server that used the etcd member on cp-3`, `restart[^(]*\((as root )?on cp-1\)`},
+		{"postmortems/pm1-etcd-split-brain", `restart.*\(on cp-3\)\. Do this only if an API server used that member\. Also restart every other API server that used the etcd member on cp-3`, `restart[^(]*\((as root )?on cp-1\)`},
 		{"kubeadm/webhook-uninstalled-probed", `CRITICAL An admission webhook or policy blocks changes`, `API is unavailable|accepts no changes`},
 		{"kubeadm/no-controller-accounts-workstation", `(Fix|Next) (1\. )?.*--set-flag use-service-account-credentials=true`, `grant that`},
 		{"slow/seats-taken", `"request stats: /etcdserverpb`, `take back`},
