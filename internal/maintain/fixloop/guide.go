@@ -52,7 +52,8 @@ func (l *Loop) Guide(ctx context.Context) (outcome.Verdict, error) {
 		if err == nil {
 			result, err = l.treat(ctx, p)
 		}
-		t.passed[p.ID] = result.Verdict != outcome.NotFixed || !l.hasUntriedPlan(p.ID)
+		mayHaveMore := result.Verdict == outcome.Fixed || (result.Verdict == outcome.NotFixed && l.hasUntriedPlan(p.ID))
+		t.passed[p.ID] = !mayHaveMore
 		l.note(&t, result, err)
 	}
 	return l.endTour(t, false)

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -146,7 +147,7 @@ func (b Baseline) Judge(after *report.Report) Outcome {
 // remaining returns the problem itself, or else one that has taken its place.
 func (b Baseline) remaining(after *report.Report) *report.Problem {
 	present := slices.DeleteFunc(slices.Clone(after.Problems), IsAftermath)
-	i := slices.IndexFunc(present, func(p report.Problem) bool { return p.ID == b.ID })
+	i := slices.IndexFunc(present, b.isSame)
 	if i < 0 {
 		i = slices.IndexFunc(present, func(p report.Problem) bool { return b.isContinuedBy(p, after.Functions) })
 	}
@@ -154,6 +155,13 @@ func (b Baseline) remaining(after *report.Report) *report.Problem {
 		return nil
 	}
 	return &present[i]
+}
+
+// isSame reports whether a problem has the old one's ID, unless that was critical and this is a warning of other checks.
+// For example, an API server starts once its manifest is valid, and then cannot reach the OIDC issuer that the manifest names.
+func (b Baseline) isSame(p report.Problem) bool {
+	isLesser := p.Status.Severity() < b.Status.Severity()
+	return p.ID == b.ID && (!isLesser || overlap(causesOf(p), b.Causes))
 }
 
 // IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.
@@ -205,7 +213,7 @@ func (b Baseline) waitingWork(after *report.Report) *report.Young {
 	for i, work := range after.Young {
 		isRelated := work.Check == b.root().Check
 		if b.Namespace != "" {
-			isRelated = strings.HasPrefix(work.Target.Name, b.Namespace+"/")
+			isRelated = entity.Of(work.Target).Scope == b.Namespace
 		}
 		awaitsScheduler := work.Target.Component == collectors.Scheduler && slices.Contains(b.Functions, function.Schedule)
 		if isRelated || awaitsScheduler {

@@ -60,6 +60,9 @@ func TestJudge(t *testing.T) {
 		"restarts that it left": {beside(staleCA, func(p *report.Problem) { p.Status, p.Dormant, p.CauseEnded = checks.Warning, true, true }), Fixed, "passes"},
 		"a known problem":       {beside(quota, func(p *report.Problem) { p.Status, p.KnownSince = checks.Critical, time.Unix(1, 0) }), Fixed, "passes"},
 
+		"a lesser fault of its owner": {beside(problem("ca", "webhook-slow", webhook, checks.Warning), nil), Fixed, "passes"},
+
+		"it is only less severe":      {beside(staleCA, func(p *report.Problem) { p.Status = checks.Warning }), NotFixed, "webhook-ca"},
 		"it is still there":           {beside(staleCA, nil), NotFixed, "webhook-ca"},
 		"it has another ID":           {beside(staleCA, func(p *report.Problem) { p.ID = "new" }), NotFixed, "webhook-ca"},
 		"another fault of its target": {beside(problem("down", "webhook-down", webhook, checks.Critical), nil), NotFixed, "webhook-down"},
