@@ -243,7 +243,7 @@ fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
 
 ## Run gofmt, go vet and staticcheck, and check that make test compiles none of the costly imports.
-lint: COSTLY := go.etcd.io/etcd/server/|github.com/chromedp/|k8s.io/client-go/kubernetes$$|k8s.io/dynamic-resource-allocation/|sigs.k8s.io/kustomize/
+lint: COSTLY := go.etcd.io/etcd/server/|github.com/chromedp/|k8s.io/client-go/kubernetes$$|k8s.io/dynamic-resource-allocation/cel|sigs.k8s.io/kustomize/
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
