@@ -10,7 +10,8 @@ import (
 
 // shortenCertificate gives the API server a client certificate for etcd that expires in three days.
 const shortenCertificate = `cd /etc/kubernetes/pki
-openssl x509 -in apiserver-etcd-client.crt -CA etcd/ca.crt -CAkey etcd/ca.key -days 3 -out /root/short.crt
+openssl x509 -x509toreq -in apiserver-etcd-client.crt -key apiserver-etcd-client.key -copy_extensions copy -out /root/short.csr
+openssl x509 -req -in /root/short.csr -copy_extensions copy -CA etcd/ca.crt -CAkey etcd/ca.key -days 3 -out /root/short.crt
 cp /root/short.crt apiserver-etcd-client.crt`
 
 // TestRestartsAndRenewal runs the edits that take the place of systemctl, crictl and kubeadm certs renew.
