@@ -107,8 +107,9 @@ func (l *Loop) addSequel(s *layout.Screen, record *sequence.Record, result outco
 
 // addNext names another plan for a problem that remains, or else what to examine.
 func (l *Loop) addNext(s *layout.Screen, p report.Problem) {
-	if i := slices.IndexFunc(l.openRepairs(p), hasPlan); i >= 0 {
-		repair := l.openRepairs(p)[i]
+	repairs := l.openRepairs(p)
+	if i := slices.IndexFunc(repairs, hasPlan); i >= 0 {
+		repair := repairs[i]
 		if !l.isGuiding { // which offers it next
 			part.Row(s, "Next", answer.Line{Text: fixview.Title(repair.Steps[0]), Command: repair.Plan.Command})
 		}

@@ -77,11 +77,12 @@ func (s Step) undoCommands(scope Scope) (commands []command.Args) {
 // SingleUndos returns a command for each edit and node that the plan may have changed, in the order of an undo.
 func (r *Record) SingleUndos() (commands []command.Args) {
 	for _, step := range slices.Backward(r.Steps) {
+		if !step.needsUndo() {
+			continue
+		}
+		hosts := step.Args.Route().Hosts
 		for _, id := range slices.Backward(step.EditIDs) {
-			undo, hosts := command.Args{"fix", "undo", id}, step.Args.Route().Hosts
-			if !step.needsUndo() {
-				continue
-			}
+			undo := command.Args{"fix", "undo", id}
 			if len(hosts) == 0 {
 				commands = append(commands, undo)
 			}
