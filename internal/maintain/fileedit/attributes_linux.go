@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -35,4 +37,9 @@ func (a attributes) apply(f *os.File) error {
 		err = errors.Join(err, os.NewSyscallError("set the SELinux label", labelErr))
 	}
 	return err
+}
+
+// changeTime returns the ctime of a file. Unlike the mtime, it is not kept by mv or cp -p.
+func changeTime(info fs.FileInfo) time.Time {
+	return time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())
 }

@@ -4,7 +4,9 @@ package fileedit
 
 import (
 	"errors"
+	"io/fs"
 	"os"
+	"time"
 )
 
 var errPlatform = errors.New("a node's files can be edited only on Linux; add --ssh=HOST")
@@ -12,3 +14,5 @@ var errPlatform = errors.New("a node's files can be edited only on Linux; add --
 func attributesOf(string) (attributes, error) { return attributes{}, errPlatform }
 
 func (attributes) apply(*os.File) error { return errPlatform }
+
+func changeTime(info fs.FileInfo) time.Time { return info.ModTime() }

@@ -91,40 +91,7 @@ func (r *restartEdit) checkStart(v view, d txn.Direction) error {
 	if r.service == nil {
 		return r.node.checkEtcdStart(v[r.podName].pod)
 	}
-	if err := r.service.checkStart(v, d); err != nil {
-		return err
-	}
-	if d == txn.Back || (v[kubelet].ok() && v[runtime].ok()) {
-		return nil
-	}
-	return r.node.checkRunningMembers(v)
-}
-
-// checkRunningMembers refuses to bring up the kubelet or the runtime if a running etcd could then be replaced by one
-// with other data. Its manifest may have changed while nothing applied it.
-func (n *Node) checkRunningMembers(v view) error {
-	const hint = "compare the manifest's flags and volumes with the running container, and restore it if they differ; " +
-		"then start the service with systemctl"
-	files, _ := n.readManifests(n.manifests) // the kubelet starts none that cannot be read
-	for _, m := range files {
-		if m.pod == nil || m.pod.Role() != host.Etcd || !v[m.pod.Name].running {
-			continue
-		}
-		if err := n.checkEtcdStart(m.pod); err != nil {
-			return err
-		}
-		name := m.pod.Name
-		switch {
-		case keepsDataInContainer(m.pod):
-			return dataInContainer(name)
-		case !startedWith(v[name].args, m.pod):
-			return usererr.Hint(fmt.Errorf("%s runs with other flags than %s has", name, m.path), hint)
-		case name == string(host.Etcd) && n.isNewerThanProcess(m.path, host.Etcd):
-			// The flags do not show another hostPath, and a runtime that is down reports no flags.
-			return usererr.Hint(fmt.Errorf("%s has changed since %s started", m.path, name), hint)
-		}
-	}
-	return nil
+	return r.service.checkStart(v, d)
 }
 
 func dataInContainer(name string) error {

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
+	"slices"
 	"strconv"
 	"time"
 
@@ -98,11 +100,59 @@ func (n *Node) startOf(role host.Role) time.Time {
 	return processes[0].Started
 }
 
-// isNewerThanProcess reports whether a file is known to have been written after a component started.
+// isNewerThanProcess reports whether a file, or the link to it, was written or replaced after a component started.
+// A new mode or owner counts too, because it cannot be told from a file that was moved there.
 func (n *Node) isNewerThanProcess(file string, role host.Role) bool {
 	started := n.startOf(role)
-	info, err := os.Stat(n.resolve(file))
-	return err == nil && !started.IsZero() && info.ModTime().After(started.Add(startTimeError))
+	isNewer := func(name string) bool {
+		info, err := os.Lstat(name)
+		return err == nil && changeTime(info).After(started.Add(startTimeError))
+	}
+	return !started.IsZero() && (isNewer(n.resolve(file)) || isNewer(n.root.Path(file)))
+}
+
+// checkPendingMember refuses to bring up the kubelet or the runtime if a running etcd could then be replaced by one
+// with other data. Its manifest may have changed while nothing applied it.
+func (n *Node) checkPendingMember(m manifest, in part) error {
+	const hint = "compare the manifest's flags and volumes with the running container, and restore it if they differ; " +
+		"otherwise repair and start the service by hand"
+	var difference error
+	switch name := m.pod.Name; {
+	case !startedWith(in.args, m.pod):
+		difference = fmt.Errorf("%s runs with other flags than %s has", name, m.path)
+	case name == string(host.Etcd) && n.isNewerThanProcess(m.path, host.Etcd):
+		// The flags do not show another hostPath, and a runtime that is down reports no flags.
+		difference = fmt.Errorf("%s has changed since %s started", m.path, name)
+	default:
+		return nil
+	}
+	if err := n.checkEtcdStart(m.pod); err != nil {
+		return err
+	}
+	if keepsDataInContainer(m.pod) {
+		return dataInContainer(m.pod.Name)
+	}
+	if !n.runsOnDataOf(m.pod) {
+		return usererr.Hint(fmt.Errorf("%w, and may come back with other data", difference), hint)
+	}
+	return nil
+}
+
+// runsOnDataOf reports whether a running etcd is seen to use the directories of the node that a manifest gives it.
+func (n *Node) runsOnDataOf(pod *content.Pod) bool {
+	usesSame := func(p host.Process, flag string) bool {
+		present, _ := p.Flag(flag)
+		next := setting(pod, flag)
+		if present == "" || next == "" {
+			return present == next && flag != "data-dir"
+		}
+		used, err := os.Stat(n.root.Path(path.Join("/proc", strconv.Itoa(p.PID), "root", present)))
+		wanted, wantedErr := os.Stat(n.resolve(pod.OnNode(next)))
+		return err == nil && wantedErr == nil && os.SameFile(used, wanted)
+	}
+	return slices.ContainsFunc(n.found.Processes, func(p host.Process) bool {
+		return p.Role == host.Etcd && usesSame(p, "data-dir") && usesSame(p, "wal-dir")
+	})
 }
 
 // keyPairFlags has the flags that name a certificate and its key.

@@ -46,9 +46,38 @@ func TestRestartOfAStoppedKubeletKeepsEtcdsData(t *testing.T) {
 			r := newServiceRig(t, kubeletDropIn, "# fatal\n", "/var/lib/old/member/wal/0.wal", "")
 			r.previewGives(withProcess(r.node(), host.Etcd, time.Now()), restartOf("kubelet"), "")
 			r.must(r.Write(file, strings.Replace(r.text(file), tt.from, tt.to, 1)))
-			r.previewGives(withProcess(r.node(), host.Etcd, time.Now().Add(-time.Hour)), restartOf("kubelet"), tt.want)
+			for _, f := range []*edit.File{restartOf("kubelet"), addKubeletFlag, setMaxPods} {
+				r.previewGives(withProcess(r.node(), host.Etcd, time.Now().Add(-time.Hour)), f, tt.want)
+			}
 		})
 	}
+}
+
+var (
+	addKubeletFlag = &edit.File{
+		Kind: edit.Service, Name: "kubelet", Changes: []edit.Change{{Op: edit.SetFlag, Name: "v", Value: "4"}},
+	}
+	setMaxPods = &edit.File{Kind: edit.KubeletConfig, Changes: []edit.Change{{Op: edit.Set, Name: "maxPods", Value: "250"}}}
+)
+
+func TestAChangedManifestWithTheSameDataLetsTheKubeletStart(t *testing.T) {
+	r := newServiceRig(t, kubeletDropIn, "# fatal\n", "/proc/7/root/var/lib/unused", "")
+	r.must(os.Symlink(r.Root+"/var/lib/etcd", r.Root+"/proc/7/root/var/lib/etcd"))
+	n := r.node()
+	n.found.Processes = []host.Process{
+		{PID: 7, Role: host.Etcd, Args: []string{"etcd", "--data-dir=/var/lib/etcd"}, Started: time.Now().Add(-time.Hour)},
+	}
+	r.previewGives(n, restartOf("kubelet"), "")
+}
+
+func TestAnOldEncryptionFileThatWasMovedInIsPending(t *testing.T) {
+	r := newServiceRig(t, "/root/old.yaml", keysText)
+	lastYear := time.Now().AddDate(-1, 0, 0)
+	r.must(os.Chtimes(r.Root+"/root/old.yaml", lastYear, lastYear))
+	r.must(os.Rename(r.Root+"/root/old.yaml", r.Root+keysFile))
+	r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", keysFlag)))
+	n := withProcess(r.node(), host.APIServer, time.Now().Add(-time.Hour))
+	r.previewGives(n, restartOf("kube-apiserver"), "has changed since kube-apiserver started")
 }
 
 const (

@@ -158,6 +158,7 @@ func (e *Edit) checkStaticPods(v view, dir string, startsStopped bool) (err erro
 	}
 	n := e.node
 	dir = path.Clean(cmp.Or(dir, n.manifests))
+	resumesManifests := startsStopped && !(v[kubelet].ok() && v[runtime].ok())
 	files, _ := n.readManifests(dir) // the kubelet starts none that cannot be read
 	for _, m := range files {
 		if m.pod == nil {
@@ -166,6 +167,9 @@ func (e *Edit) checkStaticPods(v view, dir string, startsStopped bool) (err erro
 		in := v[m.pod.Name]
 		if e.restartsPods() || (!in.running && startsStopped) {
 			err = cmp.Or(err, n.checkEtcdStart(m.pod))
+		}
+		if resumesManifests && in.running && m.pod.Role() == host.Etcd {
+			err = cmp.Or(err, n.checkPendingMember(m, in))
 		}
 		if dir != n.manifests && in.pod != nil {
 			err = cmp.Or(err, checkMember(in.pod, m.pod), checkVersion(in.pod, m.pod))

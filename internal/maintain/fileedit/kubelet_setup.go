@@ -118,7 +118,7 @@ func (c *hazardCheck) compareWithRunningKubelet(ctx context.Context) {
 		}
 	}
 	file, err := os.Stat(n.resolve(n.kubeletConfig))
-	if err == nil && !n.kubeletStarted.IsZero() && file.ModTime().After(n.kubeletStarted.Add(startTimeError)) {
+	if err == nil && !n.kubeletStarted.IsZero() && changeTime(file).After(n.kubeletStarted.Add(startTimeError)) {
 		running, _ := api.KubeletConfig(ctx)
 		c.kubelet.loaded = map[txn.Direction]filesettings.Values{!d: filesettings.OfDocument(running)}
 	}
