@@ -54,6 +54,22 @@ func (p planner) coverObjects(steps []advice.Step) []advice.Step {
 	return steps
 }
 
+// coverRevert adds to the revert of one API object the reverts of the others that have the problem.
+// An object without one gets an edit that its own check offers.
+func (p planner) coverRevert(revert advice.Step) []advice.Step {
+	steps := []advice.Step{revert}
+	for _, f := range p.otherTargets() {
+		others := p.stepsOf(f)
+		if recorded, isRecorded := p.recordedRevert(f.Subject); isRecorded {
+			if step, applies := p.subject.Step(recorded); applies {
+				others = slices.Insert(others, 0, step)
+			}
+		}
+		steps = advice.CoverObject(steps, others)
+	}
+	return steps
+}
+
 // otherTargets returns one finding for each target that has the problem, besides the subject's.
 func (p planner) otherTargets() []checks.Finding {
 	all := []checks.Finding{p.subject.Finding}

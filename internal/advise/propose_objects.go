@@ -44,7 +44,7 @@ var heldByRule = []condition.Kind{
 func (p planner) proposeObjectRevert(r *ranking) {
 	if revert, found := p.provenRevertOfSubject(); found && !r.hasCommand() {
 		evidence := "the failure points to this change of " + p.subject.Finding.Subject.String()
-		r.promote(advice.Grounds{Basis: advice.ChangedObject, Evidence: evidence}, revert)
+		r.promote(advice.Grounds{Basis: advice.ChangedObject, Evidence: evidence}, p.coverRevert(revert)...)
 		return
 	}
 	for _, object := range p.tracedObjects() {
@@ -139,7 +139,7 @@ func (p planner) proposeUndo(r *ranking, o origin.Origin, grounds advice.Grounds
 		r.decline(grounds, step, objection)
 		return false
 	}
-	r.promote(grounds, step)
+	r.promote(grounds, p.coverRevert(step)...)
 	return true
 }
 
@@ -153,7 +153,7 @@ func (p planner) undoOf(o origin.Origin, r *ranking) (undo checks.Remedy, object
 	if slices.ContainsFunc(r.steps, func(s advice.Step) bool { return changesKind(s, o.Kind) }) {
 		objection = "another repair changes the " + o.Kind + ", and loses less"
 	}
-	if recorded, isRecorded := p.recordedRevert(o); isRecorded {
+	if recorded, isRecorded := p.recordedRevert(refOf(o)); isRecorded {
 		// The repair of a node was tried on the model of the scheduler.
 		deletes := link.ObjectRevertOf(recorded).Changes[0].Op == edit.Delete
 		if isLastResort := deletes || recorded.Cost.GivesUp != "" || o.Kind == "Node"; !isLastResort {
@@ -191,8 +191,8 @@ func (p planner) whyKeepObject(r *ranking) string {
 
 // recordedRevert returns the remedy that restores an object to its state in the last healthy run, if
 // evidence supports it.
-func (p planner) recordedRevert(o origin.Origin) (checks.Remedy, bool) {
-	for _, remedy := range p.provenRevertsOf(refOf(o)) {
+func (p planner) recordedRevert(object condition.Ref) (checks.Remedy, bool) {
+	for _, remedy := range p.provenRevertsOf(object) {
 		if revert := edit.RevertOf(remedy.Action); !revert.IsUnsafe() && revert.Source == healthy.Source {
 			return remedy, true
 		}

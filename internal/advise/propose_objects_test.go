@@ -58,3 +58,29 @@ func TestARecentChangeIsTakenBackFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestARevertCoversTheOtherObjectsOfItsProblem(t *testing.T) {
+	const kind = "ValidatingWebhookConfiguration"
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	run := Run{Snapshot: collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot}
+	var failures []checks.Finding
+	for _, name := range []string{"a", "b"} {
+		revert := &edit.Object{
+			Resource: strings.ToLower(kind),
+			Name:     name,
+			Changes:  []edit.Change{{Op: edit.Set, Name: "port", Value: "443"}},
+			Revert:   &edit.Revert{Source: healthy.Source},
+		}
+		run.Findings = append(run.Findings, checks.Finding{Remedies: []checks.Remedy{{Title: "revert", Action: revert, Risk: checks.Disruptive}}})
+		failure := checks.Finding{Status: checks.Critical, Target: collectors.Target{Name: name}}
+		failure.Subject = condition.Ref{Kind: kind, Name: name}
+		failures = append(failures, failure)
+	}
+	hop := diagnose.Hop{Target: failures[0].Target}
+	run.Origins = map[diagnose.Hop][]origin.Origin{hop: {{Kind: kind, Name: "a", Action: origin.Written, Time: now.Add(-time.Minute)}}}
+	r := newRanking(nil, nil)
+	newPlanner(run, diagnose.Problem{Root: failures[0], Siblings: failures[1:]}).proposeObjectRevert(r)
+	if len(r.steps) != 2 || !r.steps[1].Then || !strings.HasSuffix(r.steps[1].Line.Text, "configuration/b --set port=443") {
+		t.Errorf("got %+v, want the reverts of a and b as one repair", r.steps)
+	}
+}

@@ -41,10 +41,24 @@ func (r *ranking) propose(g advice.Grounds, steps ...advice.Step) {
 	r.sort()
 }
 
-// promote proposes a step in place of any others that have its command.
-func (r *ranking) promote(g advice.Grounds, step advice.Step) {
-	r.steps = slices.DeleteFunc(r.steps, func(s advice.Step) bool { return s.Line.Text == step.Line.Text })
-	r.propose(g, step)
+// promote proposes the parts of a repair in place of any repair that begins with the same command.
+// It takes over the further parts of that repair, unless it has its own edit of their object.
+func (r *ranking) promote(g advice.Grounds, parts ...advice.Step) {
+	var others []advice.Step
+	isReplaced := false
+	for _, s := range r.steps {
+		if !s.Then {
+			isReplaced = s.Line.Text == parts[0].Line.Text
+		}
+		switch {
+		case !isReplaced:
+			others = append(others, s)
+		case s.Then && !slices.ContainsFunc(parts, s.EditsSameObject):
+			parts = append(slices.Clip(parts), s)
+		}
+	}
+	r.steps = others
+	r.propose(g, parts...)
 }
 
 // decline records a step that is rejected as soon as it is proposed.

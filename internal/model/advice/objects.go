@@ -60,6 +60,16 @@ func (s Step) object() *edit.Object {
 	return nil
 }
 
+// EditsSameObject reports whether two repairs change the same API object.
+func (s Step) EditsSameObject(other Step) bool {
+	a := s.object()
+	b := other.object()
+	if a == nil || b == nil {
+		return false
+	}
+	return strings.EqualFold(a.Resource, b.Resource) && a.Namespace == b.Namespace && a.Name == b.Name
+}
+
 // keepsObject reports whether a step begins a repair that changes the fields of an API object.
 func (s Step) keepsObject() bool {
 	return s.object() != nil && !s.Then && s.CanBePasted() && s.sortOfEdit() != removal
