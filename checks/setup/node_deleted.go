@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -17,19 +18,25 @@ const mostDeletedNodes = 5
 
 // registerAgain works because a kubelet creates its Node object once after each start.
 // Source: kubernetes, pkg/kubelet/kubelet_node_status.go, registerWithAPIServer.
-var registerAgain = []checks.Remedy{
-	{
-		Title:   "restart the kubelet, so that it registers the node again; the node may get a new pod CIDR, and then needs a drain and a reboot",
-		Command: "{restart kubelet}",
-		Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
-		Unless: "the node is being removed from the cluster",
-	},
-	{
-		Title: "cordon the node at once; the new Node object lacks the labels and taints that were added after the first " +
-			"registration, such as node-role.kubernetes.io/control-plane; add those again, and then uncordon the node",
-		Command: "kubectl cordon {node}",
-		Risk:    checks.Disruptive, Then: true, Cost: effect.Cost{Confined: true, Undo: effect.Needless},
-	},
+func registerAgain(node string) []checks.Remedy {
+	cordon := edit.Change{Op: edit.Set, Name: "spec.unschedulable", Value: "true"}
+	return []checks.Remedy{
+		{
+			Title:   "restart the kubelet, so that it registers the node again; the node may get a new pod CIDR, and then needs a drain and a reboot",
+			Command: "{restart kubelet}",
+			Risk:    checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
+			Unless: "the node is being removed from the cluster",
+		},
+		{
+			Title:  "cordon the node at once; the new Node object lacks the labels and taints that were added after the first registration",
+			Action: &edit.Object{Resource: "node", Name: node, Changes: []edit.Change{cordon}},
+			Risk:   checks.Disruptive, Then: true, Cost: effect.Cost{Confined: true, Undo: effect.Journal},
+		},
+		{
+			Title: "add those labels and taints again, such as node-role.kubernetes.io/control-plane, and then uncordon the node",
+			Risk:  checks.Disruptive, Then: true, Cost: effect.Harmless,
+		},
+	}
 }
 
 // deletedNodes reports the Node objects that were deleted since the last healthy run, and returns how many it reported.
@@ -49,7 +56,7 @@ func deletedNodes(p *checks.Pass, h healthy.History) (reported int) {
 		t := collectors.Target{Component: collectors.Nodes, Name: c.Name, Node: c.Name}
 		v := p.Info(t, "was deleted from the API %s", c.When()).SaidOf(condition.Ref{Kind: "Node", Name: c.Name, Node: c.Name}).
 			Saw(healthy.Since, "Node "+c.Name, "deleted", "", "").
-			Observes(condition.NodeDeleted).On(condition.Kubelet, c.Name).OnlyRemedy(registerAgain...)
+			Observes(condition.NodeDeleted).On(condition.Kubelet, c.Name).OnlyRemedy(registerAgain(c.Name)...)
 		if i < 0 {
 			v.Flag(condition.InGrace)
 			continue

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // ForwardingLoop returns the repairs for a CoreDNS that forwards to itself because its node's resolv.conf has a loopback address.
@@ -42,10 +43,7 @@ func endLoop(f checks.Finding, looping map[string]host.Resolver) []checks.Remedy
 	r, on := looping[nodes[0]], strings.Join(nodes, ",")
 	areAlike := !slices.ContainsFunc(nodes, func(node string) bool { return looping[node] != r })
 	why := fmt.Sprintf("%s on %s has the loopback address %s, which in a pod is the pod itself", r.Path, nodes[0], r.Loopback)
-	restart := checks.Remedy{
-		Title: "restart CoreDNS", Command: "kubectl -n kube-system rollout restart " + coreDNSWorkload(f),
-		Then: true, Risk: checks.Disruptive, Cost: effect.Harmless,
-	}
+	restart, restartCommand := restartCoreDNS(f)
 	useFile := func(file, title string) checks.Remedy {
 		unread := slices.DeleteFunc(slices.Clone(f.Values(condition.Node)), func(node string) bool { return slices.Contains(nodes, node) })
 		if len(unread) > 0 {
@@ -60,7 +58,7 @@ func endLoop(f checks.Finding, looping map[string]host.Resolver) []checks.Remedy
 		Title: "make CoreDNS forward to a DNS server of your network, and restart it; " + why,
 		If:    "you want to change only CoreDNS",
 		Command: `kubectl -n kube-system get configmap coredns -o yaml | sed 's#forward \. /etc/resolv\.conf#forward . {dns-server}#' | ` +
-			"kubectl replace -f - && " + restart.Command,
+			"kubectl replace -f - && " + restartCommand,
 		Risk: checks.Disruptive, Cost: effect.Cost{Undo: "set the Corefile's forward line back to /etc/resolv.conf"},
 	}}
 	if !areAlike || !r.Configurable {
@@ -75,12 +73,18 @@ func endLoop(f checks.Finding, looping map[string]host.Resolver) []checks.Remedy
 	return append(choices, create, use, restart)
 }
 
-// coreDNSWorkload returns the workload of a finding as kubectl takes it, or else the one with the usual label.
-func coreDNSWorkload(f checks.Finding) string {
+// restartCoreDNS returns the step that restarts the workload of a finding, and the same as a command of kubectl.
+// Without a workload, it restarts the Deployment with the usual label.
+func restartCoreDNS(f checks.Finding) (restart checks.Remedy, command string) {
+	const rollout = "kubectl -n kube-system rollout restart "
+	restart = checks.Remedy{Title: "restart CoreDNS", Then: true, Risk: checks.Disruptive, Cost: effect.Harmless}
 	for _, owner := range f.Values(condition.Owner) {
 		if kind, name, ok := strings.Cut(owner, " kube-system/"); ok && plain(kind, name) {
-			return strings.ToLower(kind) + "/" + name
+			resource := strings.ToLower(kind)
+			restart.Action = &edit.Rollout{Resource: resource, Namespace: "kube-system", Name: name}
+			return restart, rollout + resource + "/" + name
 		}
 	}
-	return "deployment -l k8s-app=kube-dns"
+	restart.Command = rollout + "deployment -l k8s-app=kube-dns"
+	return restart, restart.Command
 }

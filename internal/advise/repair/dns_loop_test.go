@@ -12,7 +12,7 @@ func TestAForwardingLoopIsRepairedWithTheNodesUpstreamFile(t *testing.T) {
 	f := marked(condition.Owner, "Deployment kube-system/coredns")
 	stub := host.Resolver{Path: "/etc/resolv.conf", Loopback: "127.0.0.53", Upstream: "/run/systemd/resolve/resolv.conf", Configurable: true}
 	got := endLoop(f, map[string]host.Resolver{"a": stub, "b": stub})
-	if len(got) != 2 || got[0].On != "a,b" || !strings.HasSuffix(got[1].Command, "rollout restart deployment/coredns") {
+	if len(got) != 2 || got[0].On != "a,b" || strings.Join(got[1].Action.Args(), " ") != "fix restart-workload deployment/coredns -n kube-system" {
 		t.Fatalf("got %+v", got)
 	}
 	if args := strings.Join(got[0].Action.Args(), " "); args != "fix kubelet-config --set resolvConf="+stub.Upstream {
