@@ -100,6 +100,8 @@ func causeOf(f checks.Finding, kind c.Kind, owner c.Ref) Cause {
 		return Cause(kind).with(string(f.Check))
 	case kind == c.ProcessDown && owner.Kind == KindWorkload:
 		return Cause(c.WorkloadUnavailable)
+	case observed(f) == c.ManifestInvalid: // a wrong setting in the same manifest shows only after this is repaired
+		return Cause(kind).with("manifest")
 	case kind == c.PodsUnschedulable:
 		return Cause(kind).with(cmp.Or(f.Values(Reason)...))
 	}
