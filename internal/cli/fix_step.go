@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/console"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // passedToSteps are the flags that a step gets from the plan's command, besides those of the connection.
@@ -54,16 +53,11 @@ func (a *app) forStep(call sequence.Call, isVerbose bool) *app {
 	env.Proxy = call.Proxy
 	env.Stdout = call.Stdout
 	env.StdoutTTY = false
-	if a.ShowsProgress() && !isVerbose && !runsRecipe(call.Args) {
+	if a.ShowsProgress() && !isVerbose && !sequence.RunsRecipe(call.Args) {
 		env.Stderr = progressWriter{&a.Console}
 		env.StderrTTY = false
 	}
 	return &app{Env: &env, in: a.in, step: call, unregisterPatterns: func() {}}
-}
-
-func runsRecipe(args command.Args) bool {
-	_, found := remediate.Find(args[1])
-	return found || args.Is("apply")
 }
 
 func (a *app) stepArgs(parent, cmd *cobra.Command, call sequence.Call, isUnattended bool) command.Args {

@@ -118,9 +118,12 @@ func StepsOf(repair report.Repair, connection command.Connection) (steps []Step)
 }
 
 // IsRecipe reports whether the step runs a recipe, which no command undoes.
-func (s Step) IsRecipe() bool {
-	_, found := remediate.Find(s.Args[1])
-	return found
+func (s Step) IsRecipe() bool { return RunsRecipe(s.Args) }
+
+// RunsRecipe reports whether a command starts or resumes a recipe.
+func RunsRecipe(args command.Args) bool {
+	_, found := remediate.Find(args[1])
+	return found || args.Is("apply")
 }
 
 // needsUndo reports whether the step may have an edit that is in effect, and that an undo should take back.

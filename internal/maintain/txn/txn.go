@@ -178,7 +178,11 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 		err = r.mark(e, journal.Verifying)
 	}
 	if err == nil {
-		r.stage(e, "verifying", fmt.Sprintf("for up to %s; Ctrl-C restores, unless a restore is unsafe by then", r.timeout()))
+		interruption := "Ctrl-C restores, unless a restore is unsafe by then"
+		if whyFinal(t) != "" {
+			interruption = "Ctrl-C only ends the verification"
+		}
+		r.stage(e, "verifying", fmt.Sprintf("for up to %s; %s", r.timeout(), interruption))
 		err = r.verify(ctx, t, Forward)
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)

@@ -32,13 +32,11 @@ func Cause(s *layout.Screen, rep *report.Report, p report.Problem) {
 
 // NothingToFix is the screen of a report without a problem.
 func NothingToFix(s *layout.Screen, rep *report.Report) {
+	part.Headline(s, rep.Status, part.NothingToFix(rep.Status))
 	if rep.Status == checks.Unknown {
-		part.Headline(s, rep.Status, "Nothing to fix was found, but some checks lack data")
 		s.Gap()
 		s.Command("Next", rep.WithFlags("ktriage doctor"))
-		return
 	}
-	part.Headline(s, rep.Status, "Nothing to fix")
 }
 
 // Choices lists the repairs of a problem with their costs. With withCommands, each plan has the command that applies it.

@@ -44,3 +44,11 @@ func Reason(detail string) string {
 	}
 	return strings.Join(slices.Compact(clauses), "; ")
 }
+
+// NothingToFix is the headline of a report that has no problem.
+func NothingToFix(status checks.Status) string {
+	if status == checks.Unknown {
+		return "Nothing to fix was found, but some checks lack data"
+	}
+	return "Nothing to fix"
+}

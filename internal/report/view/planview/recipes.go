@@ -15,14 +15,11 @@ import (
 // WriteRecipes lists the steps of a report's problems, then all recipes.
 func WriteRecipes(w io.Writer, rep *report.Report) {
 	var s layout.Screen
-	switch {
-	case len(rep.Problems) > 0:
-		part.Headline(&s, rep.Status, checks.Count(len(rep.Problems), "problem")+" to fix")
-	case rep.Status == checks.Unknown:
-		part.Headline(&s, rep.Status, "Nothing to fix was found, but some checks lack data")
-	default:
-		part.Headline(&s, rep.Status, "Nothing to fix")
+	headline := part.NothingToFix(rep.Status)
+	if len(rep.Problems) > 0 {
+		headline = checks.Count(len(rep.Problems), "problem") + " to fix"
 	}
+	part.Headline(&s, rep.Status, headline)
 	for _, p := range rep.Problems {
 		part.Entry(&s, part.Tone(p.Status), part.State(p.Status), p.Headline())
 		s.Row("", answer.Confidence(p))
