@@ -187,13 +187,13 @@ func (p planner) needsWholeFile(file drift.Drift, r *ranking) bool {
 	switch {
 	case isBlamed && blamed.File == "" && blamed.Edit == setup.Removed: // the setting went with its file
 		isLostUnitFile := file.Version.Missing && file.Version.Type == host.UnitFile
-		return isLostUnitFile && link.StopsReader(file, p.problem)
+		return isLostUnitFile && link.StopsReader(file, p.problem.Failure())
 	case isBlamed:
 		hasOnlyDefault := p.problem.Root.Has(condition.Inferred)
 		return cmp.Or(blamed.File, blamed.Setting) == file.File && (!r.hasCommand() || hasOnlyDefault)
 	}
 	own, found := r.bestRepair()
-	if !found || !file.Version.IsFaulty() || !link.StopsReader(file, p.problem) {
+	if !found || !file.Version.IsFaulty() || !link.StopsReader(file, p.problem.Failure()) {
 		return false
 	}
 	// A restart cannot load the file.

@@ -24,8 +24,9 @@ func (d linkedDrift) evidence() string { return d.Drift.String() + ", and " + d.
 // linked returns those of some drifts that are linked to a problem for a purpose.
 func (r Run) linked(purpose link.Purpose, drifts drift.List, problem diagnose.Problem) []linkedDrift {
 	var linked []linkedDrift
+	failure := problem.Failure()
 	for _, d := range drifts {
-		if l := link.Of(purpose, d, problem, r.Snapshot.At); l.Exists() {
+		if l := link.Of(purpose, d, failure, r.Snapshot.At); l.Exists() {
 			linked = append(linked, linkedDrift{d, l})
 		}
 	}

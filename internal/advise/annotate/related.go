@@ -58,9 +58,10 @@ func (r result) recentEdits() drift.List {
 // It picks none of a file that differs from the defaults in many settings, because nothing says which of them is new.
 func editsOf(p diagnose.Problem, recent drift.List, now time.Time) drift.List {
 	var named, latest drift.List
+	failure := p.Failure()
 	for _, d := range recent {
 		switch {
-		case !link.Of(link.Mention, d, p, now).Exists():
+		case !link.Of(link.Mention, d, failure, now).Exists():
 		case setup.MentionsOf(p.Root).Has(d.Setting):
 			named = append(named, d)
 		case d.Edit == setup.Custom, d.Finding.Has(c.Inferred):

@@ -24,8 +24,9 @@ func nameEditedFiles(r result) result {
 	r.Findings = slices.Clone(r.Findings)
 	for _, p := range r.Diagnosis.Problems {
 		root := r.IndexOf(p.Root)
+		failure := p.Failure()
 		i := slices.IndexFunc(edits, func(d drift.Drift) bool {
-			return link.Of(link.RevertServiceEdit, d, p, r.Snapshot.At).Exists() && wasLoaded(fleet, d, p.Root)
+			return link.Of(link.RevertServiceEdit, d, failure, r.Snapshot.At).Exists() && wasLoaded(fleet, d, p.Root)
 		})
 		if root < 0 || i < 0 {
 			continue

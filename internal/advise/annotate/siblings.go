@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -103,7 +104,7 @@ func describeSuspects(r result) result {
 				found = append(found, origin.Origin{Instance: name, Effect: name + " differs from the other replicas: " + topology.ListDifferences(x.differences)}.Dated(x.onset, now))
 			}
 			file, at := x.LastChange()
-			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && diagnose.IsOfRuntime(p.Root) {
+			if runtime := fleet.Find(c.Runtime, x.Node); runtime != nil && x.Program == c.Kubelet && link.IsOfRuntime(p.Root.Observation) {
 				file, at = runtime.LastChange()
 			}
 			if file != "" && !liesInObject(p) && x.precedes(at, now, drift.Recently) && !slices.ContainsFunc(found, func(o origin.Origin) bool { return o.Name == file }) {

@@ -11,7 +11,7 @@
 //   - The model. From every condition that is present it predicts effects, crossing conditions that are unobserved and
 //     stopping at those that are absent (predict.go).
 //   - The path of each function that fails (functions.go).
-//   - The changed settings (settings.go).
+//   - The changed settings that package link ties to the failure (settings.go).
 //
 // Each possible cause fits, or has a [Misfit]: its place, kind, time or size is wrong. A source decides what only it knows, and
 // fit.go has the test that all share. A finding goes under the first cause that fits; the others are its problem's rivals.

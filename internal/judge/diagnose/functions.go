@@ -12,24 +12,24 @@ import (
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// A link says how a condition bears on the failure of a function.
-type link int
+// A dependence says how a condition bears on the failure of a function.
+type dependence int
 
-// The links, from the weakest.
+// The kinds of dependence, from the weakest.
 const (
-	unlinked link = iota
+	unlinked dependence = iota
 	onPath        // it can make the function fail
 	needs         // it shows that a function which this one needs fails
 	shows         // it shows the same failure
 )
 
-var linkReasons = map[link]string{
+var linkReasons = map[dependence]string{
 	onPath: "the function depends on that", needs: "it needs another function that does not work", shows: "that is how the function fails",
 }
 
 // conditionsOnPath lists the possible causes of a function's failure, the best first.
 func (t *topology) conditionsOnPath(f function.Function, effect *observation, tree tree) (out []edge) {
-	links := map[*observation]link{}
+	links := map[*observation]dependence{}
 	for _, o := range t.all {
 		if o.State != c.Present || !o.Status.Bad() || o.Over() || t.restates(tree.root(o)) {
 			continue
@@ -45,7 +45,7 @@ func (t *topology) conditionsOnPath(f function.Function, effect *observation, tr
 	return out
 }
 
-func (t *topology) link(o *observation, f function.Function, effect *observation) link {
+func (t *topology) link(o *observation, f function.Function, effect *observation) dependence {
 	s := t.subject(o)
 	asBad := func(g function.Function) bool { return s.Shows(g).Compare(t.subject(effect).Shows(f)) >= 0 }
 	switch {

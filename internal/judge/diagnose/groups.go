@@ -67,23 +67,6 @@ var (
 		c.DiscoveryFailing, c.PodFailing,
 	}
 
-	// clientFaults are what a client meets if its own settings or the server's are wrong.
-	clientFaults = slices.Concat(unreachable, denied, kinds{
-		c.CertUntrusted, c.CertNameMismatch, c.CredentialInvalid, c.SigningKeyChanged, c.AuthnFailing, c.TLSFailing, c.WatchFailing,
-		c.APIRemoved, c.NodeNotRegistered,
-	})
-	// runtimeFaults are what the kubelet meets if the container runtime's settings are wrong.
-	runtimeFaults = kinds{c.RuntimeDown, c.RuntimeMisconfigured, c.SandboxFailing, c.CNIFailing, c.CNINotReady, c.ImageUnavailable, c.PodIPsExhausted}
-	// changeEffects are what else a changed setting can do, as opposed to load, hardware or the network.
-	changeEffects = slices.Concat(notServing, restarts, failedProbes, storageErrors, undoneWork, kinds{
-		c.ConfigInvalid, c.ServiceProxyFailing, c.SandboxFailing, c.NoLeader, c.LeaseNotRenewed,
-		c.FatalError, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.NodeNotReady, c.NodePressure, c.NodeLeaseStale,
-		c.PodsEvicted, c.EtcdNoLeader, c.PeerUnreachable, c.MemberStalled, c.EtcdSlow, c.EtcdRequestsFail, c.DBNearQuota,
-		c.SeatsExhausted, c.RequestsQueued, c.APFRejecting, c.APIThrottling, c.APITimeouts, c.APIErrors, c.APISlow, c.APIStalled,
-		c.StageSlow,
-		c.AuthProviderFailing, c.AuthzWebhookSlow, c.AuditFailing, c.ObjectUndecodable, c.LeaseRequestsFail, c.LeaseLost,
-	})
-
 	// averaged are measured as a moving average, which outlasts its cause.
 	averaged = kinds{c.PeerLatencyHigh}
 

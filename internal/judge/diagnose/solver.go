@@ -145,20 +145,20 @@ func (s *solver) joinAddOn(f function.Function, root *observation) {
 // followSettings explains each remaining root by a changed setting. Broken references come last, as a changed flag can
 // explain those in turn.
 func (s *solver) followSettings() {
-	suspects := s.byKind[c.ConfigChanged]
-	if len(suspects) == 0 {
+	settings := s.changedSettings()
+	if len(settings) == 0 {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(s.all), func(o *observation) bool { return o.Kind == c.ConfigChanged })
 	for _, o := range others {
-		s.preferSetting(o, suspects)
+		s.preferSetting(o, settings)
 	}
-	for _, root := range slices.Concat(others, suspects) {
+	for _, root := range slices.Concat(others, s.byKind[c.ConfigChanged]) {
 		// An unfinished edit made the change, and no other edit is accepted until it is undone.
 		if s.tree[root.index] != nil || !root.active() || root.Kind == c.EditUnfinished {
 			continue
 		}
-		candidates, refused := s.settingCandidates(root, suspects, s.tree)
+		candidates, refused := s.settingCandidates(root, settings)
 		var edges []edge
 		for _, x := range candidates {
 			edges = append(edges, x.edgeTo(root))
@@ -171,7 +171,7 @@ func (s *solver) followSettings() {
 
 // preferSetting frees a failure from the delay that was taken for its cause, if a broken setting accounts for it. A busy node
 // could be behind any failure, and the setting is behind this one.
-func (s *solver) preferSetting(failure *observation, suspects []*observation) {
+func (s *solver) preferSetting(failure *observation, settings []changedSetting) {
 	e := s.tree[failure.index]
 	if _, isDelay := delays[failure.Kind]; e == nil || isDelay || !failure.active() {
 		return
@@ -179,7 +179,7 @@ func (s *solver) preferSetting(failure *observation, suspects []*observation) {
 	if _, isDelay := delays[e.cause.Kind]; !isDelay {
 		return
 	}
-	if candidates, _ := s.settingCandidates(failure, suspects, s.tree); len(candidates) > 0 && candidates[0].explainsFailure() {
+	if candidates, _ := s.settingCandidates(failure, settings); len(candidates) > 0 && candidates[0].explainsFailure() {
 		s.tree[failure.index] = nil
 	}
 }

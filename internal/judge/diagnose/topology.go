@@ -8,7 +8,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/place"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -19,19 +21,7 @@ type scope struct {
 	object   string
 }
 
-func (s scope) includes(programs ...c.Program) bool {
-	if len(s.programs) == 0 || len(programs) == 0 {
-		return true
-	}
-	for _, a := range s.programs {
-		for _, b := range programs {
-			if a == b || a.Embeds() && b != c.Workload || b.Embeds() && a != c.Workload {
-				return true
-			}
-		}
-	}
-	return false
-}
+func (s scope) includes(programs ...c.Program) bool { return place.Overlap(s.programs, programs) }
 
 func compatible(a, b string) bool { return a == "" || b == "" || a == b }
 
@@ -48,6 +38,14 @@ type observation struct {
 
 // Has is that of the finding, without the copy of it that a promoted method makes.
 func (o *observation) Has(f c.Flag) bool { return slices.Contains(o.Marks, string(f)) }
+
+// active reports whether an observation is trouble now, or explains some.
+func (o *observation) active() bool { return (o.Status.Bad() || o.subThreshold) && !o.Over() }
+
+func isFunction(o *observation) bool {
+	_, is := function.Of(o.Kind)
+	return is
+}
 
 // A topology indexes the observations of one run.
 type topology struct {
@@ -101,46 +99,14 @@ func newTopology(findings []checks.Finding) *topology {
 	return t
 }
 
-// locate returns the entity of a finding: what its check states, or else what
-// its target identifies.
 func locate(f *checks.Finding) scope {
-	e := f.Observation.Entity
-	s := scopeOf(f.Target)
-	switch { // the target of a message is its writer, which need not be what it is about
-	case f.Observation.Logged && e != (c.Entity{}):
-		s = scope{}
-	case f.Observation.Topic != "":
-		s = scopeOf(collectors.Target{Component: f.Observation.Topic})
-	}
-	var stated []c.Program
-	for _, p := range slices.Concat([]string{string(e.Program)}, f.Values(c.Role), f.Values(c.Component)) {
-		if p != "" && !slices.Contains(stated, c.Program(p)) {
-			stated = append(stated, c.Program(p))
-		}
-	}
-	if stated != nil {
-		s.programs = stated
-	}
-	s.node = cmp.Or(e.Node, cmp.Or(f.Values(c.Holder)...), s.node)
-	s.object = cmp.Or(e.Object, s.object)
-	return s
+	p := place.Of(f)
+	return scope{programs: p.Programs, node: p.Node, object: p.Object}
 }
 
 // topic returns the component that a finding is about.
 func topic(f *checks.Finding) collectors.Component {
 	return cmp.Or(f.Observation.Topic, f.Target.Component)
-}
-
-func scopeOf(t collectors.Target) scope {
-	id := entity.Of(t)
-	s := scope{node: id.Node}
-	if id.Program != "" {
-		s.programs = []c.Program{id.Program}
-	}
-	if id.Kind == entity.Object {
-		s.object = t.Name
-	}
-	return s
 }
 
 // covers reports whether a prediction is about the entity of an observation.

@@ -1,4 +1,4 @@
-package link
+package link_test
 
 import (
 	"testing"
@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
@@ -18,7 +19,7 @@ func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
 	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: plugins}, now)
 	for after, want := range map[time.Duration]bool{time.Minute: true, -time.Minute: false} {
 		pull := checks.Finding{Observation: c.Observation{Kind: c.ImageUnavailable, Course: c.Course{First: now.Add(after)}}}
-		l := Of(Mention, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: pull}, now)
+		l := link.Of(link.Mention, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: pull}.Failure(), now)
 		if got := l.Exists(); got != want {
 			t.Errorf("a pull that fails %s after the change: got %t, want %t", after, got, want)
 		}

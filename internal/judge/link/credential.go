@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/place"
 	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
@@ -17,42 +17,42 @@ import (
 
 // has holds if the credential has one of some problems.
 func has(problems ...drift.CredentialProblem) test {
-	return func(x pair) bool { return slices.Contains(problems, x.drift.Fault.Problem) }
+	return func(x *pair) bool { return slices.Contains(problems, x.drift.Fault.Problem) }
 }
 
 // isUsedCertificate holds for a faulty certificate that a component needs, unlike admin.conf.
-func isUsedCertificate(x pair) bool {
+func isUsedCertificate(x *pair) bool {
 	issue := x.drift.Fault.Issue
 	return issue != nil && !issue.IsDormant
 }
 
-func rootIsMissingFile(x pair) bool { return x.problem.Root.Observation.Kind == condition.FileMissing }
+func rootIsMissingFile(x *pair) bool { return x.failure.Root.Observation.Kind == condition.FileMissing }
 
-func rootIsRejection(x pair) bool { return IsRejection(x.problem.Root) }
+func rootIsRejection(x *pair) bool { return IsRejection(x.failure.Root) }
 
-func rootNamesCredential(x pair) bool { return NamesCredential(x.problem.Root, x.drift) }
+func rootNamesCredential(x *pair) bool { return NamesCredential(x.failure.Root, x.drift) }
 
-func rootRefusesIdentity(x pair) bool { return RefusesIdentity(x.problem.Root, x.drift) }
+func rootRefusesIdentity(x *pair) bool { return RefusesIdentity(x.failure.Root, x.drift) }
 
-func findingNamesCredential(x pair) bool {
-	return slices.ContainsFunc(x.problem.Findings(), func(f checks.Finding) bool {
+func findingNamesCredential(x *pair) bool {
+	return slices.ContainsFunc(x.failure.Findings, func(f checks.Finding) bool {
 		return f.Status.Bad() && NamesCredential(f, x.drift)
 	})
 }
 
-func rejectsTokens(x pair) bool {
-	return slices.ContainsFunc(x.problem.Findings(), func(f checks.Finding) bool {
+func rejectsTokens(x *pair) bool {
+	return slices.ContainsFunc(x.failure.Findings, func(f checks.Finding) bool {
 		return f.Status.Bad() && f.Observation.Kind == condition.SigningKeyChanged
 	})
 }
 
-func readerFails(x pair) bool {
-	return x.problem.Root.Status == checks.Critical && isOfReader(x.problem.Root, x.drift)
+func readerFails(x *pair) bool {
+	return x.failure.Root.Status == checks.Critical && isOfReader(x.failure.Root, x.drift)
 }
 
 // isOfReader reports whether a finding is about the component that uses a faulty certificate.
 func isOfReader(f checks.Finding, d drift.Drift) bool {
-	programs, _ := diagnose.Locate(f)
+	programs := place.Of(&f).Programs
 	return slices.Contains(programs, condition.Program(d.Fault.Issue.Reader))
 }
 
@@ -75,7 +75,7 @@ func IsRejection(f checks.Finding) bool {
 
 // NamesCredential reports whether a finding names a file of a credential, and may be from its node.
 func NamesCredential(f checks.Finding, d drift.Drift) bool {
-	_, node := diagnose.Locate(f)
+	node := place.Of(&f).Node
 	if node = cmp.Or(node, f.Viewpoint); node != "" && !d.IsOn(node) {
 		return false
 	}

@@ -1,19 +1,17 @@
-// Package link decides whether a drift has to do with a problem, and says why.
+// Package link decides whether a drift has to do with a failure, and says why.
 //
-// How much evidence that takes depends on the purpose.
-// For example, a report can name a change for less than it takes to revert it. rules.go has the rows for each purpose.
-// The first row whose tests all hold decides.
-//
-// The diagnosis itself blames a setting earlier, while it builds the problems.
-// It uses the same windows of package drift.
+// How much evidence that takes depends on the purpose. For example, a report can name a change for less than it takes
+// to revert it. rules.go has the rows for each purpose. The first row whose tests all hold decides.
 package link
 
 import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/place"
 )
 
 // A Purpose is what a link is needed for.
@@ -21,8 +19,10 @@ type Purpose int
 
 // The purposes.
 const (
+	// Blame makes a setting a possible cause in the diagnosis. Its failure needs a [Search].
+	Blame Purpose = iota
 	// RevertChange takes back a setting or a file that the diagnosis does not blame.
-	RevertChange Purpose = iota
+	RevertChange
 	// RevertTracedObject takes back the last change of an object that the problem was traced to.
 	RevertTracedObject
 	// RevertServiceEdit takes back the edit of a systemd service's file.
@@ -33,7 +33,22 @@ const (
 	Mention
 )
 
-// A Strength is how closely a drift is tied to a problem.
+// A Failure is a problem, or a finding with its effects whose cause the diagnosis has not chosen yet.
+type Failure struct {
+	Root checks.Finding
+	// Findings are the root and all that belongs to it.
+	Findings []checks.Finding
+	// Condition is that of the root, or the cause that the root's evidence names.
+	Condition   condition.Kind
+	Status      checks.Status
+	IsConfirmed bool
+	// Onset is zero if nothing says when the failure began.
+	Onset time.Time
+	// Search is set while the diagnosis looks for the cause.
+	Search *Search
+}
+
+// A Strength is how closely a drift is tied to a failure.
 type Strength int
 
 // The strengths, from the weakest.
@@ -41,44 +56,65 @@ const (
 	None Strength = iota
 	// Circumstantial means that its time, its place or the function that it serves fits the failure.
 	Circumstantial
-	// Named means that a finding of the problem refers to it.
+	// Named means that a finding of the failure refers to it.
 	Named
 )
 
-// A Link ties a drift to a problem. The zero Link ties nothing.
+// An Objection says why there is no link.
+type Objection int
+
+// The objections.
+const (
+	OffPath          Objection = iota // the drift cannot act on what fails
+	Untimely                          // it can, but its time does not fit
+	Irrelevant                        // it is not worth naming as a rival cause
+	SettingDiagnosed                  // the root already says what is wrong with the setting
+	FileDiagnosed                     // the root already says what is wrong with the file
+)
+
+// A Link ties a drift to a failure. The zero Link ties nothing.
 type Link struct {
 	Strength Strength
 	// Reason is a clause about the drift, such as "an error names it".
 	Reason string
+	// Objection is set if there is no link.
+	Objection Objection
+	// Evidence is set for the purpose Blame.
+	Evidence Evidence
 }
 
-// Exists reports whether the drift is tied to the problem at all.
+// Exists reports whether the drift is tied to the failure at all.
 func (l Link) Exists() bool { return l.Strength != None }
 
-// Of returns the link between a drift and a problem. now is the time of the run.
-func Of(purpose Purpose, d drift.Drift, p diagnose.Problem, now time.Time) Link {
+// Of returns the link between a drift and a failure. now is the time of the run.
+func Of(purpose Purpose, d drift.Drift, f *Failure, now time.Time) Link {
 	rule := rules[purpose]
 	if !slices.Contains(rule.kinds, d.Kind) {
 		return Link{}
 	}
-	x := pair{drift: d, problem: p, now: now}
+	x := &pair{drift: d, failure: f, root: place.Of(&f.Root), now: now}
+	if purpose == Blame {
+		x.evidence = x.weigh()
+	}
 	for _, r := range rule.rows {
 		if r.matches(x) {
-			return Link{Strength: r.strength, Reason: r.reason}
+			return r.link(x)
 		}
 	}
-	return Link{}
+	return Link{Evidence: x.evidence}
 }
 
-// A pair is a drift and a problem that it may have to do with.
+// A pair is a drift and a failure that it may have to do with.
 type pair struct {
-	drift   drift.Drift
-	problem diagnose.Problem
-	now     time.Time
+	drift    drift.Drift
+	failure  *Failure
+	root     place.Place
+	now      time.Time
+	evidence Evidence
 }
 
 // A test says whether something holds for a pair.
-type test func(pair) bool
+type test func(*pair) bool
 
 // A rule has the rows for one purpose, and the kinds of drift that they apply to.
 type rule struct {
@@ -86,28 +122,58 @@ type rule struct {
 	rows  []row
 }
 
-// A row gives a link of some strength if all of its tests hold.
+// A row decides the link of a pair if all of its tests hold.
 type row struct {
-	strength Strength
-	reason   string
-	tests    []test
+	tests []test
+	link  func(*pair) Link
 }
 
-func (r row) matches(x pair) bool {
-	return !slices.ContainsFunc(r.tests, func(holds test) bool { return !holds(x) })
+func (r row) matches(x *pair) bool { return allOf(r.tests...)(x) }
+
+func fixed(l Link, tests []test) row {
+	return row{tests: tests, link: func(x *pair) Link {
+		result := l
+		result.Evidence = x.evidence
+		return result
+	}}
 }
 
-func named(reason string, tests ...test) row { return row{Named, reason, tests} }
+func named(reason string, tests ...test) row {
+	return fixed(Link{Strength: Named, Reason: reason}, tests)
+}
 
-func circumstantial(reason string, tests ...test) row { return row{Circumstantial, reason, tests} }
+func circumstantial(reason string, tests ...test) row {
+	return fixed(Link{Strength: Circumstantial, Reason: reason}, tests)
+}
 
-// never excludes a pair from the rows below it.
-func never(tests ...test) row { return row{tests: tests} }
+// refuse excludes a pair from the rows below it.
+func refuse(o Objection, tests ...test) row { return fixed(Link{Objection: o}, tests) }
+
+func never(tests ...test) row { return refuse(OffPath, tests...) }
+
+// within links a pair by its evidence, if the change was made within a window before the failure.
+func within(w drift.Window, tests ...test) row {
+	return row{tests: tests, link: func(x *pair) Link {
+		if !x.fitsInTime(w) {
+			return Link{Objection: Untimely, Evidence: x.evidence}
+		}
+		return x.evidence.link()
+	}}
+}
+
+// atAnyTime links a pair by its evidence.
+func atAnyTime(tests ...test) row {
+	return row{tests: tests, link: func(x *pair) Link { return x.evidence.link() }}
+}
 
 func not(t test) test {
-	return func(x pair) bool { return !t(x) }
+	return func(x *pair) bool { return !t(x) }
 }
 
 func anyOf(tests ...test) test {
-	return func(x pair) bool { return slices.ContainsFunc(tests, func(holds test) bool { return holds(x) }) }
+	return func(x *pair) bool { return slices.ContainsFunc(tests, func(holds test) bool { return holds(x) }) }
+}
+
+func allOf(tests ...test) test {
+	return func(x *pair) bool { return !slices.ContainsFunc(tests, func(holds test) bool { return !holds(x) }) }
 }

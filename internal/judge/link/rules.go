@@ -1,8 +1,57 @@
 package link
 
-import "github.com/ktriage/ktriage/internal/drift"
+import (
+	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
+)
 
 var rules = map[Purpose]rule{
+	Blame: {
+		kinds: []drift.Kind{drift.Setting},
+		rows: []row{
+			refuse(Irrelevant, not(isChanged)),
+			// The backend needs the repair. Removing its flag would turn off auditing, authorization or encryption.
+			refuse(Irrelevant, bypassesSlowBackend, not(isReportedAsFault)),
+			// A changed flag explains the broken reference in it.
+			atAnyTime(rootIsChange, isLocated, isInError, not(isReportedAsFault), not(isTouched)),
+			refuse(Irrelevant, rootIsChange),
+			refuse(SettingDiagnosed, rootDiagnosesSetting, not(isTouched)),
+			refuse(FileDiagnosed, anyOf(rootDiagnosesSetting, rootDiagnosesFile)),
+
+			// A process is stopped only by its own settings, its server's, or those of what runs it.
+			never(rootIsFailingComponent, not(rootIsClientFault), isOfProgram,
+				not(anyOf(isLocated, isOfServer, allOf(runsRoot, isServed)))),
+			// No API object stops a service of the node.
+			never(isOfObject, not(isInError), rootIs(c.KubeletDown, c.RuntimeDown)),
+			// A restart of this member does not explain the others.
+			never(rootLacksPeers, isTouched, not(isInError)),
+			never(isOlderThanItsFile, not(isInError)),
+			// The error quotes the new limit, and the old one would reject more.
+			never(isRaisedLimit, rootIs(c.RequestTooLarge)),
+			within(drift.Recently, isReachedLimit),
+			never(isRoutine, not(isProven), not(limitIsReachedAnywhere)),
+			never(isInnocent),
+			never(not(isInError), not(allOf(rootIsFailingComponent, isLocated)), limitHasRoom),
+			within(drift.Recently, isInError,
+				anyOf(isServedHere, isLocated, rootIsClientFault, isOfServer, allOf(isFault, causeIs(c.ObjectMissing)))),
+			within(drift.JustBefore, rootIsRejectionByPlugin, configuresAdmission, precedesRoot),
+			within(drift.JustBefore, not(maySettingCauseRoot), rootHarmsWorkloads, rootIsVague,
+				isUpstream, isHere, not(isTouched)),
+			never(not(maySettingCauseRoot)),
+
+			// Of these edits, only the time is known.
+			never(isTouched, anyOf(rootIsSpecific, rootSaysWhy)),
+			within(drift.JustBefore, isTouched, isServedHere, rootIsFunction),
+			within(drift.Immediately, isTouched, anyOf(isServedHere, isLocated)),
+			never(isTouched),
+
+			within(drift.Recently, isServedHere),
+			within(drift.Recently, isLocated, anyOf(rootIsVague, rootIsLogged, isFault)),
+			// The restart that applied the setting cost the Lease, and the setting itself works.
+			never(causeIs(c.LeaseLost), leadsAgain),
+			within(drift.JustBefore, isOfServer, mayGiveThatError),
+		},
+	},
 	RevertChange: {
 		kinds: []drift.Kind{drift.Setting, drift.WholeFile},
 		rows: []row{

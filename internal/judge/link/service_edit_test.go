@@ -1,4 +1,4 @@
-package link
+package link_test
 
 import (
 	"testing"
@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/sibling"
 )
@@ -36,7 +37,7 @@ func TestAnEditIsUndoneFirstOnlyIfItsServiceHasFailedSince(t *testing.T) {
 		"another node":    {exit(c.Scheduler, "cp-2", time.Second), false},
 		"another program": {exit(c.Etcd, "cp-1", time.Second), false},
 	} {
-		l := Of(RevertServiceEdit, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: tt.exit}, now)
+		l := link.Of(link.RevertServiceEdit, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: tt.exit}.Failure(), now)
 		if got := l.Exists(); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
