@@ -65,7 +65,9 @@ func (p planner) coverRevert(revert advice.Step) []advice.Step {
 				others = slices.Insert(others, 0, step)
 			}
 		}
-		steps = advice.CoverObject(steps, others)
+		if !slices.ContainsFunc(others, revert.EditsSameObject) { // otherwise the revert repairs that target too
+			steps = advice.CoverObject(steps, others)
+		}
 	}
 	return steps
 }

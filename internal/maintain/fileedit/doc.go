@@ -111,6 +111,7 @@
 //   - The kubelet's kubeconfig changes only if the new server lists the node's pods, or does not answer.
 //   - A new encryption configuration must keep every provider and key. The first one needs identity. With several API
 //     servers, a new key must start in second place.
+//   - An API server is not restarted if its encryption configuration was replaced after its start, and not reloaded.
 //   - A stopped kubelet or runtime is brought up only if a changed manifest of a running etcd leads to the same data.
 //   - An API server that is down is repaired only if its etcd has this Node, or does not answer.
 //   - A path that the program overwrites or cleans up, such as podLogsDir, must hold nothing else.

@@ -76,19 +76,28 @@ func (n *Node) checkKeysAreOnDisk(apiServer *content.Pod) error {
 		cause := fmt.Errorf("--%s: %s is not a usable EncryptionConfiguration", encryption, cmp.Or(file, inside))
 		return wouldNotSurvive(apiServer.Name, cause)
 	}
-	const hint = "the running process may hold the only copy of a key; compare the file with a backup or another " +
-		"node's, restore each missing or changed key, and then restart the API server by hand, with crictl stop"
-	reloads, _ := strconv.ParseBool(setting(apiServer, encryption+"-automatic-reload")) // it is off by default
-	switch {
-	case reloads:
-		return nil
-	case n.startOf(host.APIServer).IsZero():
+	if n.startOf(host.APIServer).IsZero() && !reloadsKeys(apiServer) {
 		refusal := fmt.Errorf("%s may have changed since %s started, at an unknown time", file, apiServer.Name)
-		return usererr.Hint(refusal, hint)
-	case n.isNewerThanProcess(file, host.APIServer):
-		return usererr.Hint(fmt.Errorf("%s has changed since %s started", file, apiServer.Name), hint)
+		return usererr.Hint(refusal, compareKeys)
 	}
-	return nil
+	return n.checkKeysAreLoaded(apiServer)
+}
+
+const compareKeys = "the running process may hold the only copy of a key; compare the file with a backup or another " +
+	"node's, restore each missing or changed key, and then restart the API server by hand, with crictl stop"
+
+func reloadsKeys(apiServer *content.Pod) bool {
+	reloads, _ := strconv.ParseBool(setting(apiServer, encryption+"-automatic-reload")) // it is off by default
+	return reloads
+}
+
+// checkKeysAreLoaded refuses to stop a running API server whose encryption configuration was replaced after its start.
+func (n *Node) checkKeysAreLoaded(apiServer *content.Pod) error {
+	file := apiServer.OnNode(setting(apiServer, encryption))
+	if file == "" || reloadsKeys(apiServer) || !n.wasReplacedSinceStart(file, host.APIServer) {
+		return nil
+	}
+	return usererr.Hint(fmt.Errorf("%s has changed since %s started", file, apiServer.Name), compareKeys)
 }
 
 // startOf returns when a component's process started, or zero if that is unknown.
@@ -100,15 +109,30 @@ func (n *Node) startOf(role host.Role) time.Time {
 	return processes[0].Started
 }
 
-// isNewerThanProcess reports whether a file, or the link to it, was written or replaced after a component started.
-// A new mode or owner counts too, because it cannot be told from a file that was moved there.
-func (n *Node) isNewerThanProcess(file string, role host.Role) bool {
+// isSinceStart reports whether a time is known to be after the start of a component.
+func (n *Node) isSinceStart(t time.Time, role host.Role) bool {
 	started := n.startOf(role)
-	isNewer := func(name string) bool {
+	return !started.IsZero() && t.After(started.Add(startTimeError))
+}
+
+// wasTouchedSinceStart reports whether a file, or the link to it, has had any change since a component started.
+// That includes a new mode or owner.
+func (n *Node) wasTouchedSinceStart(file string, role host.Role) bool {
+	return slices.ContainsFunc([]string{n.resolve(file), n.root.Path(file)}, func(name string) bool {
 		info, err := os.Lstat(name)
-		return err == nil && changeTime(info).After(started.Add(startTimeError))
+		return err == nil && n.isSinceStart(changeTime(info), role)
+	})
+}
+
+// wasReplacedSinceStart leaves out a new mode or owner. Unlike a file that is moved in, those do not modify the
+// directory.
+func (n *Node) wasReplacedSinceStart(file string, role host.Role) bool {
+	isModified := func(name string) bool {
+		info, err := os.Stat(name)
+		return err == nil && n.isSinceStart(info.ModTime(), role)
 	}
-	return !started.IsZero() && (isNewer(n.resolve(file)) || isNewer(n.root.Path(file)))
+	places := []string{n.resolve(file), path.Dir(n.resolve(file)), path.Dir(n.root.Path(file))}
+	return n.wasTouchedSinceStart(file, role) && slices.ContainsFunc(places, isModified)
 }
 
 // checkPendingMember refuses to bring up the kubelet or the runtime if a running etcd could then be replaced by one
@@ -120,7 +144,7 @@ func (n *Node) checkPendingMember(m manifest, in part) error {
 	switch name := m.pod.Name; {
 	case !startedWith(in.args, m.pod):
 		difference = fmt.Errorf("%s runs with other flags than %s has", name, m.path)
-	case name == string(host.Etcd) && n.isNewerThanProcess(m.path, host.Etcd):
+	case name == string(host.Etcd) && n.wasTouchedSinceStart(m.path, host.Etcd):
 		// The flags do not show another hostPath, and a runtime that is down reports no flags.
 		difference = fmt.Errorf("%s has changed since %s started", m.path, name)
 	default:

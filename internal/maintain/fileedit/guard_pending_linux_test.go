@@ -77,7 +77,16 @@ func TestAnOldEncryptionFileThatWasMovedInIsPending(t *testing.T) {
 	r.must(os.Rename(r.Root+"/root/old.yaml", r.Root+keysFile))
 	r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", keysFlag)))
 	n := withProcess(r.node(), host.APIServer, time.Now().Add(-time.Hour))
-	r.previewGives(n, restartOf("kube-apiserver"), "has changed since kube-apiserver started")
+	setFlag := &edit.File{
+		Kind: edit.Manifest, Name: "kube-apiserver", Changes: []edit.Change{{Op: edit.SetFlag, Name: "v", Value: "4"}},
+	}
+	for _, f := range []*edit.File{restartOf("kube-apiserver"), setFlag} {
+		r.previewGives(n, f, "has changed since kube-apiserver started")
+	}
+
+	// An old directory shows that the file has only got a new mode.
+	r.must(os.Chtimes(r.Root+"/etc/kubernetes", lastYear, lastYear))
+	r.previewGives(n, restartOf("kube-apiserver"), "")
 }
 
 const (

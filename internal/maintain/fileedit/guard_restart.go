@@ -103,9 +103,15 @@ func (e *Edit) checkPodRestart(ctx context.Context, in part, next *content.Pod, 
 // restoreFirst is the hint for a file that a running process has lost.
 const restoreFirst = "restore that file first; the running process may hold the only copy of its content"
 
-// checkInputs refuses to restart a pod that has lost a file which it will need again. Its process may hold the only
-// copy of the content, and restoring the edited file would not bring that back.
+// checkInputs refuses to restart a pod that has lost a file or a key which it will need again. Its process may hold
+// the only copy, and restoring the edited file would not bring that back.
 func (e *Edit) checkInputs(running, next *content.Pod, d txn.Direction) error {
+	replacesKeys := e.writes(running.OnNode(setting(running, encryption)))
+	if d == txn.Forward && !replacesKeys {
+		if err := e.node.checkKeysAreLoaded(running); err != nil {
+			return err
+		}
+	}
 	program := condition.Program(running.Name)
 	for _, f := range cmdline.Effective(running.Args()) {
 		file := running.OnNode(f.Value)
@@ -168,7 +174,8 @@ func (e *Edit) checkStaticPods(v view, dir string, startsStopped bool) (err erro
 		if e.restartsPods() || (!in.running && startsStopped) {
 			err = cmp.Or(err, n.checkEtcdStart(m.pod))
 		}
-		if resumesManifests && in.running && m.pod.Role() == host.Etcd {
+		isAlive := in.running || !n.startOf(host.Etcd).IsZero() // a runtime that is down reports no containers
+		if resumesManifests && isAlive && m.pod.Role() == host.Etcd {
 			err = cmp.Or(err, n.checkPendingMember(m, in))
 		}
 		if dir != n.manifests && in.pod != nil {
