@@ -88,6 +88,9 @@ func (a *app) runRecipe(cmd *cobra.Command, f *recipeFlags, args []string) error
 	}
 	defer s.Close()
 	a.showPlan(a.Connection, p, f.verbose)
+	if a.step.OnRecipeSteps != nil {
+		a.step.OnRecipeSteps(len(p.Steps))
+	}
 	switch {
 	case len(p.Steps) == 0 && a.isStep():
 		return txn.ErrNoChange

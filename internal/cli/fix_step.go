@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
@@ -43,7 +45,11 @@ func (a *app) engine(parent *cobra.Command, f *recipeFlags) sequence.Engine {
 		root.SetOut(step.Stdout)
 		root.SetErr(step.Stderr)
 		err = root.ExecuteContext(ctx)
-		return resultOf(err), err
+		result := resultOf(err)
+		if notes, isErased := step.Stderr.(*progressWriter); isErased && err != nil && call.Args.Has("ssh") {
+			err = fmt.Errorf("%w%s", err, notes.sinceLastStage)
+		}
+		return result, err
 	}
 }
 
@@ -54,7 +60,7 @@ func (a *app) forStep(call sequence.Call, isVerbose bool) *app {
 	env.Stdout = call.Stdout
 	env.StdoutTTY = false
 	if a.ShowsProgress() && !isVerbose && !sequence.RunsRecipe(call.Args) {
-		env.Stderr = progressWriter{&a.Console}
+		env.Stderr = &progressWriter{to: &a.Console}
 		env.StderrTTY = false
 	}
 	return &app{Env: &env, in: a.in, step: call, unregisterPatterns: func() {}}
@@ -104,10 +110,23 @@ func resultOf(err error) sequence.Result {
 }
 
 // A progressWriter shows each note of a step in the terminal's progress line.
-type progressWriter struct{ to *console.Console }
+type progressWriter struct {
+	to *console.Console
+	// sinceLastStage has the notes that have followed the last stage of an edit, each after a newline.
+	// A node sends its error as such notes.
+	sinceLastStage string
+}
 
-func (w progressWriter) Write(b []byte) (int, error) {
-	line, _, _ := strings.Cut(string(b), "\n")
-	w.to.ProgressNote("%s", strings.TrimPrefix(line, "ktriage: "))
+var stageNote = lazyregexp.New(`^(\S+: )?edit \S+: [a-z]+: `)
+
+func (w *progressWriter) Write(b []byte) (int, error) {
+	note := strings.TrimPrefix(strings.TrimSuffix(string(b), "\n"), "ktriage: ")
+	if stageNote().MatchString(note) {
+		w.sinceLastStage = ""
+	} else {
+		w.sinceLastStage += "\n" + note
+	}
+	line, _, _ := strings.Cut(note, "\n")
+	w.to.ProgressNote("%s", line)
 	return len(b), nil
 }

@@ -62,6 +62,7 @@ its edits, the last one first.
 					return err
 				}
 				r := a.runner(&f, e.dir)
+				r.ObeysHold = sequence.Scope(scope) == sequence.Unfinished
 				if sequence.Scope(scope) == sequence.InEffect && !e.Stage.InEffect() {
 					fmt.Fprintf(a.Stdout, "edit %s is already %s\n", e.ID, e.Stage)
 					if f.nearEnd != nil {

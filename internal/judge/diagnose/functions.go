@@ -18,9 +18,9 @@ type dependence int
 // The kinds of dependence, from the weakest.
 const (
 	unlinked dependence = iota
-	onPath        // it can make the function fail
-	needs         // it shows that a function which this one needs fails
-	shows         // it shows the same failure
+	onPath              // it can make the function fail
+	needs               // it shows that a function which this one needs fails
+	shows               // it shows the same failure
 )
 
 var linkReasons = map[dependence]string{

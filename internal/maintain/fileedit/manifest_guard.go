@@ -116,11 +116,12 @@ func (m *manifestEdit) checkNothingIsMigrated(v view, isNew bool) error {
 	// Without its KMS plugin an API server runs, but encrypts nothing.
 	mayServe := isNew && in.running && !strings.Contains(in.problem, "kms-provider")
 	isOtherVersion := changesMinorVersion(m.pod(txn.Back), m.pod(txn.Forward))
+	hasServed := m.hasServed || m.isUndo // the journal does not say
 	switch {
-	case m.encrypts() && (m.hasServed || mayServe):
+	case m.encrypts() && (hasServed || mayServe):
 		return fmt.Errorf("%s has run with the new --%s, and could not read what it may have encrypted without it",
 			name, encryption)
-	case m.hasServed && v.role(name) == host.APIServer && isOtherVersion:
+	case hasServed && v.role(name) == host.APIServer && isOtherVersion:
 		return fmt.Errorf("another minor version of %s has served, "+
 			"and may have stored objects that the previous one cannot read", name)
 	case isNew && len(in.runs) > 0 && m.migratedDirectory() != "":

@@ -105,7 +105,7 @@ func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview
 				s.Text(layout.Warning, "This step is checked again after the earlier ones. At present it would be refused:")
 				fixview.Output(s, "  ", redact.Output(preview.Obstacle.Error()))
 			case preview.Restores:
-				s.Text(layout.Plain, "This step was interrupted. It is first taken back, as follows, and then repeated.")
+				s.Text(layout.Plain, "This step was interrupted. It is first taken back, as follows, and then repeated if it still fits.")
 			}
 			fixview.Output(s, "", preview.Text)
 		})

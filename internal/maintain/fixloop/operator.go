@@ -43,7 +43,7 @@ func (o operator) Show(preview string) {
 // Reconfirm needs no answer under --yes, which confirms the report's plan and not a preview.
 func (o operator) Reconfirm(ctx context.Context, preview string) bool {
 	o.draw(func(s *layout.Screen) {
-		s.Text(layout.Warning, "This step would replace something that the preview did not show:")
+		s.Text(layout.Warning, "This step would do something that the preview did not show:")
 		fixview.Output(s, "", preview)
 	})
 	return o.Yes || o.Console.Ask(ctx, "Continue?")

@@ -47,19 +47,22 @@ func (l *Loop) Problem(ctx context.Context, id string) (outcome.Verdict, error) 
 }
 
 // lookUp diagnoses the cluster, and returns the problem with an ID. A report's command has the routes that its plan needs,
-// and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan.
+// and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan,
+// unless a person can choose from the plans that it has found for the same problem.
 func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 	if err := l.diagnose(ctx, l.View); err != nil {
 		return report.Problem{}, err
 	}
 	p, found := findProblem(l.latest, report.ProblemID(id))
-	if route := l.View.Route(); !(found && isNamed(p, id)) && !route.IsZero() {
+	isSettled := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
+	if route := l.View.Route(); !isSettled && !route.IsZero() {
 		narrow := withoutRoutes(l.View)
 		rep, err := l.Diagnose(ctx, narrow)
 		if err != nil || ctx.Err() != nil {
 			rep = new(report.Report)
 		}
 		if other, ok := findProblem(rep, report.ProblemID(id)); ok && isNamed(other, id) {
+			l.noteWiderDiagnosis()
 			l.allowed = route
 			l.View = narrow
 			l.latest = rep
@@ -71,6 +74,18 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, nil
+}
+
+// noteWiderDiagnosis tells the operator of a diagnosis that has seen more than the report whose plan is applied.
+func (l *Loop) noteWiderDiagnosis() {
+	p, found := l.nextProblem(tour{})
+	if !found {
+		return
+	}
+	l.draw(func(s *layout.Screen) {
+		s.Row("Note", "With more access than the report had, the diagnosis has another plan or cause: "+p.Root().Headline()+".")
+		s.Command("", l.doctorCommand())
+	})
 }
 
 // isNamed reports whether an ID is that of a problem, or of one of its plans.

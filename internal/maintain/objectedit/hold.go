@@ -18,9 +18,14 @@ import (
 // Hold implements [txn.Holder]. It leaves a rollback to the operator if that has a loss of its own, or may start the
 // previous version of a program on data that another has migrated.
 func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
+	for _, x := range e.Objects {
+		if loss := lossFrom(x.ends(d)); loss != "" {
+			return errors.New("going back " + loss)
+		}
+	}
 	x := e.Objects[0]
-	if loss := lossFrom(x.ends(d)); loss != "" {
-		return errors.New("going back " + loss)
+	if wasKilled := e.earlierPods == nil; wasKilled && d == txn.Back && x.changesProgramOnData(txn.Forward) {
+		return errors.New("a pod may have migrated its data since the change; read its log first")
 	}
 	if d == txn.Back && x.Before == nil && e.network != nil {
 		for _, p := range e.network.providers {

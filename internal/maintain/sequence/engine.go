@@ -23,6 +23,8 @@ type Call struct {
 	Proxy    console.Proxy
 	// OnRecipePlan is called before a recipe starts, with the file from which it can be resumed. An error stops the recipe.
 	OnRecipePlan func(file string) error
+	// OnRecipeSteps is called with the number of steps that a recipe has planned, before it asks.
+	OnRecipeSteps func(count int)
 	// OnUnverified is called for each edit that is kept without being verified.
 	OnUnverified func()
 }

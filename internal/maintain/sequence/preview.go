@@ -31,6 +31,7 @@ var errEditMissing = errors.New("its edit is in no journal that this run can rea
 func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
 	r.unseen = map[int]bool{}
+	r.recipeSteps = map[int]int{}
 	for i, step := range record.Steps {
 		if step.State == Done {
 			continue
@@ -82,7 +83,9 @@ func firstNeeded(previews []Preview) (found bool, obstacle error) {
 func (r *Runner) dryRun(ctx context.Context, i int, step Step, commands []command.Args) Preview {
 	for _, args := range commands {
 		var out strings.Builder
-		result, err := r.Engine(ctx, Call{Args: args.With("--dry-run"), Stdout: &out, Proxy: declining{}})
+		call := Call{Args: args.With("--dry-run"), Stdout: &out, Proxy: declining{}}
+		call.OnRecipeSteps = func(count int) { r.recipeSteps[i] = count }
+		result, err := r.Engine(ctx, call)
 		if result = step.judge(result); !result.isSuccess() {
 			return Preview{Step: i, Obstacle: err}
 		}
@@ -118,7 +121,8 @@ func (s *shownLines) add(preview string) {
 // command, and can differ each time, as a new certificate does.
 func (s shownLines) cover(preview string) bool {
 	for line := range strings.Lines(preview) {
-		if removed, isRemoved := strings.CutPrefix(line, "-"); isRemoved && !s[removed] {
+		isFileName := strings.HasPrefix(line, "--- ")
+		if removed, isRemoved := strings.CutPrefix(line, "-"); isRemoved && !isFileName && !s[removed] {
 			return false
 		}
 	}

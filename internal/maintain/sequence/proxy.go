@@ -27,7 +27,7 @@ func (p *proxy) Confirm(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	if !p.runner.shown.cover(preview) {
+	if p.runner.hasGrown || !p.runner.shown.cover(preview) {
 		return p.runner.Operator.Reconfirm(ctx, preview)
 	}
 	if p.isUnseen {
@@ -38,6 +38,9 @@ func (p *proxy) Confirm(ctx context.Context) bool {
 
 // Decide implements console.Proxy.
 func (p *proxy) Decide(ctx context.Context, question string) bool {
+	p.runner.Operator.Show(p.output()) // it has the reason for the question
+	p.reported.Reset()
+	p.unconfirmed.Reset()
 	return p.runner.Operator.Decide(ctx, question)
 }
 

@@ -16,9 +16,10 @@ type Operator interface {
 	// Begin is called before a step, and End after one that has succeeded, with what its commands have printed.
 	Begin(record *Record, step int)
 	End(record *Record, step int, output string)
-	// Show is called with the preview of a step that could not be previewed with the plan.
-	Show(preview string)
-	// Reconfirm asks again, because a step would remove something that the plan's preview has not shown.
+	// Show is called with the preview of a step that could not be previewed with the plan, and with what a step has
+	// printed before a question or a failure.
+	Show(text string)
+	// Reconfirm asks again, because a step would do something that the plan's preview has not shown.
 	Reconfirm(ctx context.Context, preview string) bool
 	// Decide asks whether to go on after an edit that was not verified.
 	Decide(ctx context.Context, question string) bool
@@ -35,6 +36,10 @@ type Runner struct {
 	shown shownLines
 	// unseen has the indexes of the steps whose change the preview has not shown.
 	unseen map[int]bool
+	// recipeSteps has the length of each recipe's own plan in the preview, by the index of its step.
+	recipeSteps map[int]int
+	// hasGrown says that the recipe which is about to run has more steps than it had in the preview.
+	hasGrown bool
 }
 
 // A StepError says why a plan has stopped at a step.
@@ -59,7 +64,10 @@ func (r *Runner) Apply(ctx context.Context, record *Record) error {
 			return &StepError{Step: i, Result: Refused, Err: err}
 		}
 		if result, err := r.applyStep(ctx, record, i); err != nil {
-			if result != Refused && ctx.Err() == nil {
+			switch {
+			case errors.Is(err, errOutdated):
+				record.Stage = Kept
+			case result != Refused && ctx.Err() == nil:
 				record.Stage = Failed
 			}
 			return &StepError{Step: i, Result: result, Err: errors.Join(err, r.Store.Save(record))}
@@ -84,10 +92,15 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 	if err := r.CheckCluster(record); err != nil {
 		return err
 	}
+	return r.mayFollowUnverified(ctx, record, i, func(n int) bool { return n < i && record.Steps[n].Unverified })
+}
+
+// mayFollowUnverified asks before a step changes other nodes than one whose change was not verified.
+func (r *Runner) mayFollowUnverified(ctx context.Context, record *Record, i int, isUnverified func(step int) bool) error {
 	nodes := record.Steps[i].Remedy.Nodes
-	for n, earlier := range record.Steps[:i] {
-		isElsewhere := len(nodes) > 0 && len(earlier.Remedy.Nodes) > 0 && !slices.Equal(nodes, earlier.Remedy.Nodes)
-		if !earlier.Unverified || !isElsewhere {
+	for n, other := range record.Steps {
+		isElsewhere := len(nodes) > 0 && len(other.Remedy.Nodes) > 0 && !slices.Equal(nodes, other.Remedy.Nodes)
+		if !isUnverified(n) || !isElsewhere {
 			continue
 		}
 		question := fmt.Sprintf("step %d is not verified; go on to %s all the same?", n+1, strings.Join(nodes, ", "))
@@ -99,16 +112,23 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 	return nil
 }
 
+// errOutdated ends a plan. For example, the ID of a revert changes with each write of its object.
+var errOutdated = errors.New("the interrupted attempt is taken back, and the step no longer fits; the problem needs a new plan")
+
 func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, error) {
 	step := &record.Steps[i]
 	r.Operator.Begin(record, i)
+	wasRestored := false
 	for _, args := range step.undoCommands(Unfinished) {
-		if result, _, err := r.run(ctx, Call{Args: args}); !result.isSuccess() {
+		result, _, err := r.run(ctx, Call{Args: args})
+		if !result.isSuccess() {
 			return result, fmt.Errorf("restore what the interrupted attempt has left: %w", err)
 		}
+		wasRestored = wasRestored || result == Changed
 	}
 	call := Call{Args: step.Command(), IsUnseen: r.unseen[i]}
 	call.OnUnverified = func() { step.Unverified = true }
+	call.OnRecipeSteps = func(count int) { r.hasGrown = !call.IsUnseen && count > r.recipeSteps[i] }
 	call.OnRecipePlan = func(file string) error {
 		step.RecipePlan = file
 		return r.Store.Save(record)
@@ -124,6 +144,13 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 		return Refused, err
 	}
 	result, output, err := r.run(ctx, call)
+	if result == Inapplicable && wasRestored {
+		step.State = Reversed
+		return Refused, errOutdated
+	}
+	if result == Restored || result == Stopped {
+		r.Operator.Show(output)
+	}
 	switch result = before.judge(result); result {
 	case Changed:
 		step.HasChanged = true
@@ -158,11 +185,15 @@ var selectingFlags = []string{
 
 // Undo takes back the edits of a plan, the last one first. Recipes stay in effect. It can be repeated after an interruption.
 func (r *Runner) Undo(ctx context.Context, record *Record) error {
+	unverified := map[int]bool{}
 	for i := len(record.Steps) - 1; i >= 0; i-- {
 		if !record.Steps[i].needsUndo() {
 			continue
 		}
-		if result, err := r.undoStep(ctx, record, i); err != nil {
+		if err := r.mayFollowUnverified(ctx, record, i, func(n int) bool { return unverified[n] }); err != nil {
+			return &StepError{Step: i, Result: Refused, Err: err}
+		}
+		if result, err := r.undoStep(ctx, record, i, func() { unverified[i] = true }); err != nil {
 			return &StepError{Step: i, Result: result, Err: err}
 		}
 	}
@@ -170,7 +201,7 @@ func (r *Runner) Undo(ctx context.Context, record *Record) error {
 	return r.Store.Save(record)
 }
 
-func (r *Runner) undoStep(ctx context.Context, record *Record, i int) (Result, error) {
+func (r *Runner) undoStep(ctx context.Context, record *Record, i int, onUnverified func()) (Result, error) {
 	if ctx.Err() != nil {
 		return Refused, errors.New("interrupted")
 	}
@@ -189,7 +220,7 @@ func (r *Runner) undoStep(ctx context.Context, record *Record, i int) (Result, e
 		if id == undoneHere && len(step.Remedy.Nodes) <= 1 { // no other node has it
 			continue
 		}
-		switch result, output, err := r.run(ctx, Call{Args: args}); {
+		switch result, output, err := r.run(ctx, Call{Args: args, OnUnverified: onUnverified}); {
 		case result == Changed:
 			undoneHere = id
 			outputs += output
@@ -237,6 +268,7 @@ func (r *Runner) Keep(ctx context.Context, record *Record) (outputs string, err 
 // run returns what the command has printed, apart from its previews.
 func (r *Runner) run(ctx context.Context, call Call) (Result, string, error) {
 	p := &proxy{runner: r, isUnseen: call.IsUnseen}
+	r.hasGrown = false
 	call.Stdout = &p.unconfirmed
 	call.Proxy = p
 	result, err := r.Engine(ctx, call)

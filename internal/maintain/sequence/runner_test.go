@@ -28,6 +28,8 @@ type world struct {
 	cluster Cluster
 	// verified has the values that have passed their verification, and harmful those that cannot.
 	verified, harmful map[string]bool
+	// held has the values whose edit must not be rolled back without the operator.
+	held map[string]bool
 	// killAfter counts down at each point where a process can die. The world is killed when it reaches 0.
 	killAfter int
 	// asked has the questions after the plan's own, and agrees is the answer to each.
@@ -99,6 +101,13 @@ func (e valueEdit) Verify(_ context.Context, d txn.Direction) error {
 	return nil
 }
 
+func (e valueEdit) Hold(context.Context, txn.Direction) error {
+	if e.held[e.name] {
+		return errors.New("its data may be migrated")
+	}
+	return nil
+}
+
 func (w *world) engine(ctx context.Context, call Call) (Result, error) {
 	w.mayDie()
 	c := console.Console{Stdout: call.Stdout, Stderr: new(strings.Builder), Now: time.Now, Proxy: call.Proxy}
@@ -119,6 +128,8 @@ func (w *world) engine(ctx context.Context, call Call) (Result, error) {
 		return Unneeded, err
 	case failed && failure.Restored:
 		return Restored, err
+	case failed:
+		return Stopped, err
 	}
 	return Refused, err
 }
@@ -132,6 +143,7 @@ func (w *world) undo(ctx context.Context, runner txn.Runner, args command.Args) 
 		case !e.Stage.InEffect():
 			return nil
 		default:
+			runner.ObeysHold = args[3] == "--"+ScopeFlag+"="+string(Unfinished)
 			return runner.Undo(ctx, e, valueEdit{w, item.Name, string(item.Before), item.After})
 		}
 	}
@@ -406,5 +418,68 @@ func TestFinishedRestartIsNotUndone(t *testing.T) {
 	restart := Step{Args: command.Args{"fix", "restart", "kubelet"}, State: Done, HasChanged: true, EditIDs: []string{"abc123-1"}}
 	if record := (Record{Steps: []Step{restart}}); record.CanUndo() {
 		t.Error("an undo would look for the restart's journal entry")
+	}
+}
+
+// failAndHold leaves the edit of b unfinished and in effect.
+func (w *world) failAndHold() {
+	w.plan()
+	w.harmful = map[string]bool{"b": true}
+	w.held = map[string]bool{"b": true}
+	if err := w.apply(); err == nil || w.values["b"] != "new" {
+		w.t.Fatalf("got %v with the values %v", err, w.values)
+	}
+	w.harmful = nil
+}
+
+func TestResumeDoesNotRollBackAHeldEdit(t *testing.T) {
+	w := newWorld(t)
+	w.failAndHold()
+	if err := w.apply(); err == nil || !strings.Contains(err.Error(), "not restored automatically") || w.values["b"] != "new" {
+		t.Fatalf("got %v with the values %v", err, w.values)
+	}
+	w.must(w.takeBack())
+	w.want("old", "old", "old")
+}
+
+func TestRestoredStepThatNoLongerFitsEndsThePlan(t *testing.T) {
+	w := newWorld(t)
+	w.failAndHold()
+	w.held = nil
+	w.agrees = true
+	runner := w.runner()
+	runner.Engine = func(ctx context.Context, call Call) (Result, error) {
+		if call.Args.Is("fix", "undo") {
+			return w.engine(ctx, call)
+		}
+		return Inapplicable, errors.New("no change has that ID")
+	}
+	if err := runner.Apply(t.Context(), w.saved()); !errors.Is(err, errOutdated) || w.saved().Stage != Kept {
+		t.Fatalf("got %v in the stage %s", err, w.saved().Stage)
+	}
+	w.want("new", "old", "old")
+}
+
+func TestRecipeThatHasGrownIsConfirmedAgain(t *testing.T) {
+	for members, wantQuestions := range map[int]int{1: 0, 3: 1} {
+		w := newWorld(t)
+		record := w.plan()
+		record.Steps = []Step{{Args: command.Args{"fix", "etcd-defrag"}, State: Pending}}
+		runner := w.runner()
+		runner.Engine = func(ctx context.Context, call Call) (Result, error) {
+			fmt.Fprintln(call.Stdout, "defragment")
+			if call.Args.Has("dry-run") {
+				call.OnRecipeSteps(1)
+			} else {
+				call.OnRecipeSteps(members)
+				call.Proxy.Confirm(ctx)
+			}
+			return Changed, nil
+		}
+		_, err := runner.Preview(t.Context(), record)
+		w.must(errors.Join(err, runner.Apply(t.Context(), record)))
+		if len(w.asked) != wantQuestions {
+			t.Errorf("%d members: got the questions %q", members, w.asked)
+		}
 	}
 }

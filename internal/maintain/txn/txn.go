@@ -139,6 +139,8 @@ type Runner struct {
 	UndoFlags string
 	// OnVerified, if set, is called when an edit or undo has been verified, and OnUnverified when it is kept without that.
 	OnVerified, OnUnverified func()
+	// ObeysHold makes Undo refuse what the edit's own rollback would leave to the operator. A plan that resumes sets it.
+	ObeysHold bool
 	// ID, if set, is that of the next edit. A plan chooses it beforehand, so that it finds the edit after a crash.
 	ID string
 }

@@ -33,6 +33,9 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 		return usererr.Hint(fmt.Errorf("%s has changed since edit %s", e.Target, e.ID),
 			"undo later edits first; the previous content is in "+r.Journal.File(e.ID)+", base64-encoded")
 	}
+	if err := r.checkHold(ctx, e, t); err != nil {
+		return err
+	}
 	unlock, err := r.agree(ctx, e, t, Back)
 	if err != nil && was.Unfinished() && !errors.Is(err, ErrNotConfirmed) {
 		return fmt.Errorf("%w\nto end the edit and leave it as it is: %s --keep", err, r.undoCommand(e))
@@ -74,6 +77,18 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	}
 	lost := losses(ctx, t)
 	r.printOutcome(e, t, "undone", unverified.withLosses(lost), lost)
+	return nil
+}
+
+// checkHold applies ObeysHold to an edit that has written something.
+func (r Runner) checkHold(ctx context.Context, e *journal.Entry, t Target) error {
+	if !r.ObeysHold || whyFinal(t) != "" || untouched(ctx, t) {
+		return nil
+	}
+	_, _ = t.Preview(ctx, Back) // it observes what Hold compares, and Undo reports its error
+	if why := hold(ctx, t, Back); why != nil {
+		return usererr.Hint(fmt.Errorf("edit %s is not restored automatically: %w", e.ID, why), r.endHint(e))
+	}
 	return nil
 }
 

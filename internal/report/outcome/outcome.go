@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -45,6 +46,8 @@ type Baseline struct {
 	// Causes are the problem's root finding, and then those of the same fault on other targets.
 	Causes   []Finding `json:"causes"`
 	Symptoms []Finding `json:"symptoms,omitempty"`
+	// Summary is that of the root finding.
+	Summary string `json:"summary,omitempty"`
 	// Viewpoints are the nodes from within which its causes were seen.
 	Viewpoints []string `json:"viewpoints,omitempty"`
 	// Functions are those that it impairs.
@@ -74,6 +77,9 @@ func BaselineOf(rep *report.Report, p report.Problem) Baseline {
 	}
 	for _, f := range rep.Findings {
 		isCause := slices.ContainsFunc(b.Causes, Finding{f.Check, f.Target}.is)
+		if b.root().is(Finding{f.Check, f.Target}) {
+			b.Summary = f.Summary
+		}
 		if isCause && f.Viewpoint != "" && !slices.Contains(b.Viewpoints, f.Viewpoint) {
 			b.Viewpoints = append(b.Viewpoints, f.Viewpoint)
 		}
@@ -256,6 +262,8 @@ func (b Baseline) checkEvidence(after *report.Report) (passed, unknown string) {
 		switch {
 		case f.Status == checks.Unknown, f.Status == checks.Suppressed && !isGone:
 			return "", fmt.Sprintf("the check %s has no result for %s: %s", f.Check, f.Target, f.Summary)
+		case f.Status == checks.Info && b.isRepeatedBy(f): // a changed setting is a problem only once it has symptoms
+			return "", "the cause is still there, and has no symptom at present: " + f.Summary
 		case f.Status == checks.OutOfScope:
 		case isGone:
 			passed = fmt.Sprintf("the check %s no longer reports %s", root.Check, root.Target)
@@ -264,4 +272,12 @@ func (b Baseline) checkEvidence(after *report.Report) (passed, unknown string) {
 		}
 	}
 	return passed, ""
+}
+
+var numbers = lazyregexp.New(`( ?[0-9][0-9.]*[a-z]*)+`)
+
+// isRepeatedBy reports whether a finding says what the root said, apart from times and counts.
+func (b Baseline) isRepeatedBy(f report.Finding) bool {
+	isRoot := b.root().is(Finding{f.Check, f.Target})
+	return isRoot && numbers().ReplaceAllString(f.Summary, "") == numbers().ReplaceAllString(b.Summary, "")
 }

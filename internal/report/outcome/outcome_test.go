@@ -108,3 +108,16 @@ func TestNodeThatIsNoLongerSeenIsNotFixed(t *testing.T) {
 		t.Errorf("with both: got %+v", got)
 	}
 }
+
+func TestBlamedDifferenceThatIsStillThereIsNotFixed(t *testing.T) {
+	p := problem("role", "setup-changed", other, checks.Critical)
+	with := func(summary string) *report.Report {
+		return &report.Report{Findings: []report.Finding{{Check: p.Check, Target: other, Status: checks.Info, Summary: summary}}}
+	}
+	before := BaselineOf(with("lost a rule 40s ago"), p)
+	for summary, want := range map[string]Verdict{"lost a rule 1m 5s ago": CannotTell, "got a label 5s ago": Fixed} {
+		if got := before.Judge(with(summary)); got.Verdict != want {
+			t.Errorf("%s: got %+v, want %s", summary, got, want)
+		}
+	}
+}

@@ -108,7 +108,7 @@ func breakAdmission(t *testing.T, m kubeadm.Machine) {
 func testWebhooksOnTerminal(t *testing.T, lab *kubeadm.Lab) {
 	m := lab.Workstation
 	breakAdmission(t, m)
-	out := typed(t, m, onTerminal("ktriage fix", "1", "y"), 0, "Choose", "3/3", "FIXED  The problem is gone")
+	out := typed(t, m, onTerminal("ktriage fix", "y"), 0, "3/3", "FIXED  The problem is gone")
 	if asked := strings.Count(out, "Continue?"); asked != 1 {
 		t.Errorf("the plan was confirmed %d times", asked)
 	}
