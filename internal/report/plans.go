@@ -26,6 +26,12 @@ func ProblemID(id string) string {
 	return problem
 }
 
+// HasStepsOf reports whether the plan makes the same changes as the one with an ID, for whichever problem.
+func (p Plan) HasStepsOf(id string) bool {
+	_, digest, isOfPlan := strings.Cut(id, "-")
+	return isOfPlan && strings.HasSuffix(p.ID, "-"+digest)
+}
+
 // A Repair is one way to end a problem: a step, and those that complete it.
 type Repair struct {
 	// First is the index of its first step among the problem's.

@@ -292,3 +292,16 @@ func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
 	}
 	s.expect(outcome.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), c.planID()))
 }
+
+func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "object a/1"})
+	printed := c.planID()
+	c.faults[0].id = "bb"
+	for _, stale := range []string{"aa", "aa-123456"} {
+		s := c.session(t, false)
+		s.expect("", true, "no problem has the ID aa")(s.Problem(t.Context(), stale))
+	}
+	s := c.session(t, false)
+	s.expect(outcome.Fixed, false, "FIXED")(s.Problem(t.Context(), printed))
+	c.wantApplied(t, "object a/1")
+}

@@ -53,7 +53,7 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 	if err := l.diagnose(ctx, l.View); err != nil {
 		return report.Problem{}, err
 	}
-	p, found := findProblem(l.latest, report.ProblemID(id))
+	p, found := findNamed(l.latest, id)
 	isSettled := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
 	if route := l.View.Route(); !isSettled && !route.IsZero() {
 		narrow := withoutRoutes(l.View)
@@ -61,7 +61,7 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		if err != nil || ctx.Err() != nil {
 			rep = new(report.Report)
 		}
-		if other, ok := findProblem(rep, report.ProblemID(id)); ok && isNamed(other, id) {
+		if other, ok := findNamed(rep, id); ok && isNamed(other, id) {
 			l.noteWiderDiagnosis()
 			l.allowed = route
 			l.View = narrow
@@ -88,14 +88,28 @@ func (l *Loop) noteWiderDiagnosis() {
 	})
 }
 
-// isNamed reports whether an ID is that of a problem, or of one of its plans.
+// findNamed returns the problem that an ID begins with, or else one whose plan has the very same steps.
+// A problem can get another ID while it develops, for example when a pod that was starting begins to crash.
+func findNamed(rep *report.Report, id string) (report.Problem, bool) {
+	own, found := findProblem(rep, report.ProblemID(id))
+	if found {
+		return own, true
+	}
+	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return isNamed(p, id) })
+	if i < 0 {
+		return report.Problem{}, false
+	}
+	return rep.Problems[i], true
+}
+
+// isNamed reports whether an ID is that of a problem, or names the steps of one of its plans.
 func isNamed(p report.Problem, id string) bool {
-	return p.ID == id || slices.ContainsFunc(p.Plans, func(plan report.Plan) bool { return plan.ID == id })
+	return p.ID == id || slices.ContainsFunc(p.Plans, func(plan report.Plan) bool { return plan.HasStepsOf(id) })
 }
 
 func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (outcome.Outcome, error) {
 	for _, repair := range p.Repairs() {
-		if hasPlan(repair) && repair.Plan.ID == id {
+		if hasPlan(repair) && repair.Plan.HasStepsOf(id) {
 			return l.applyRepair(ctx, p, repair)
 		}
 	}
