@@ -73,8 +73,14 @@ func (r Run) Of(f checks.Finding) Situation { return Situation{r, f, r.place(f)}
 // Edits returns the edits of the nodes' files that repair the finding, if any are known.
 func (x Situation) Edits() []checks.Remedy {
 	views := append(slices.Clone(x.NodeViews), x.Snapshot)
-	if rs := slices.Concat(repair.ForwardingLoop(x.Finding, views), repair.MissingResolvConf(x.Finding, x.At.Value("node"), views)); len(rs) > 0 {
-		return rs
+	node := x.At.Value("node")
+	ofKubelet := slices.Concat(
+		repair.ForwardingLoop(x.Finding, views),
+		repair.MissingResolvConf(x.Finding, node, views),
+		repair.SwapOn(x.Finding, node),
+	)
+	if len(ofKubelet) > 0 {
+		return ofKubelet
 	}
 	if len(x.Finding.Values(condition.Owner)) > 0 { // a workload has no manifest on a node
 		return nil
@@ -83,7 +89,7 @@ func (x Situation) Edits() []checks.Remedy {
 		return nil
 	}
 	return repair.Manifest(x.Snapshot, x.Finding, repair.Subject{
-		Component: x.At.Value("component"), Node: x.At.Value("node"), Pod: x.At.Known[podName],
+		Component: x.At.Value("component"), Node: node, Pod: x.At.Known[podName],
 	})
 }
 
