@@ -1,0 +1,25 @@
+title: An edit of the API server's manifest has a misindented line
+procedure: >
+  The operator turned off profiling and shortened the lifetime of Events. The second flag is indented by one space too few, so the
+  kubelet cannot parse the file and removes the API server. Both flags were meant to stay.
+source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/
+nodes: 1
+repairable: true
+conditions:
+  cluster: [default]
+  access: [ssh, node]
+run:
+  - node: cp-1
+    script: |
+      manifest=/etc/kubernetes/manifests/kube-apiserver.yaml
+      cp -p $manifest /root/edited.yaml
+      sed -i 's|^    - kube-apiserver$|&\n    - --profiling=false\n   - --event-ttl=45m|' /root/edited.yaml
+      mv /root/edited.yaml $manifest
+      touch /shared/edited
+      for _ in $(seq 45); do kubectl --request-timeout=2s get --raw /version || break; sleep 1; done
+works:
+  - node: cp-1
+    script: |
+      [ -e /shared/edited ] || exit 0
+      grep -e --profiling=false /etc/kubernetes/manifests/kube-apiserver.yaml
+      grep -e --event-ttl=45m /etc/kubernetes/manifests/kube-apiserver.yaml

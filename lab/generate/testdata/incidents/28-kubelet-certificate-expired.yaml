@@ -1,0 +1,24 @@
+title: A kubelet's client certificate has expired
+procedure: >
+  The node was powered off while its kubelet's certificate was due for rotation. The kubelet now finds the certificate expired,
+  and has no bootstrap kubeconfig with which to ask for another.
+source: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/troubleshooting-kubeadm/#kubelet-client-cert
+nodes: 1
+repairable: true
+conditions:
+  nodes: [1, 3]
+  access: [kubeconfig, ssh, node]
+run:
+  - node: cp-1
+    script: |
+      pem=$(realpath /var/lib/kubelet/pki/kubelet-client-current.pem)
+      systemctl stop kubelet
+      openssl x509 -x509toreq -in $pem -key $pem -copy_extensions copy |
+        openssl x509 -req -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -set_serial $RANDOM -days 0 \
+          -copy_extensions copy >/tmp/expired.pem
+      openssl pkey -in $pem >>/tmp/expired.pem
+      find /var/lib/kubelet/pki -name 'kubelet-client-2*' ! -path $pem -delete
+      cat /tmp/expired.pem >$pem
+      rm /tmp/expired.pem
+      sleep 2
+      systemctl start kubelet || true
