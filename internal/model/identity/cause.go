@@ -77,7 +77,7 @@ func conditionOf(f checks.Finding) c.Kind {
 	switch {
 	case f.Has(OfDefaultRBAC):
 		return c.RBACDenied
-	case kind == c.ConfigChanged && !isChangeOfObject(f):
+	case kind == c.ConfigChanged && (!isChangeOfObject(f) || isWorkload(f.Subject.Kind)): // its log says the same later
 		return c.ConfigInvalid
 	case kind == c.Hazard && isAboutCertificate(f):
 		return c.CertExpired

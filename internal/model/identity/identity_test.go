@@ -38,6 +38,12 @@ func changed(program c.Program, node, flag string) checks.Finding {
 	return f
 }
 
+func changedObject(ref c.Ref) checks.Finding {
+	f := finding(c.ConfigChanged, ref)
+	f.Change = &c.Change{Setting: "args", Object: ref.String()}
+	return f
+}
+
 func webhook(kind c.Kind, configuration, service string) checks.Finding {
 	return finding(kind, c.Ref{Kind: "ValidatingWebhookConfiguration", Name: configuration}, c.Service.Mark(service))
 }
@@ -76,6 +82,11 @@ var faults = map[string][]checks.Finding{
 		finding(c.ConfigInvalid, process(c.Scheduler, "cp-1")),
 		finding(c.FileMissing, process(c.Scheduler, "cp-1")),
 		changed(c.Scheduler, "cp-1", "--kubeconfig"),
+	},
+	"invalid manifest of the scheduler": {finding(c.ManifestInvalid, process(c.Scheduler, "cp-1"))},
+	"bad flag of a workload": {
+		changedObject(object("Deployment", "web")),
+		blaming(finding(c.WorkloadUnavailable, object("Deployment", "web")), c.ConfigInvalid),
 	},
 	"bad flag of the controller manager": {changed(c.Controllers, "cp-1", "--kubeconfig")},
 	"scheduler out of memory":            {finding(c.OOMKilled, process(c.Scheduler, "cp-1"))},
