@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
@@ -53,15 +54,19 @@ func (c *credentialsEdit) reminder() string {
 	if !c.writes(c.node.kubeconfigOf(exercise.Admin)) {
 		return ""
 	}
-	return "replace the copies of the previous admin.conf too, such as ~/.kube/config"
+	return "replace any other copies of the previous admin.conf too, such as that on your workstation"
 }
 
 func (c *credentialsEdit) write(d txn.Direction) error {
 	if d == txn.Back {
 		return c.restoreFiles(c.Entry.Items)
 	}
-	// Two of the files are named ca.crt.
-	withDirectory := func(file string) string { return path.Base(path.Dir(file)) + "_" + path.Base(file) }
+	withDirectory := func(file string) string { // two of the files are named ca.crt
+		if home, isCopy := strings.CutSuffix(file, "/"+homeKubeconfig); isCopy {
+			return path.Base(home) + "_kubeconfig"
+		}
+		return path.Base(path.Dir(file)) + "_" + path.Base(file)
+	}
 	if err := c.saveCopies(withDirectory); err != nil {
 		return err
 	}
@@ -103,6 +108,9 @@ func (c *credentialsEdit) preview(d txn.Direction) (p txn.Preview) {
 func describeCredential(file string, content []byte) []byte {
 	if content == nil {
 		return nil
+	}
+	if strings.HasSuffix(file, homeKubeconfig) {
+		file += ".conf" // by which package pki knows a kubeconfig
 	}
 	f := pki.Inspect(file, content)
 	var b []byte

@@ -35,7 +35,7 @@ func (c *credentialsEdit) plan(ctx context.Context, f *edit.File) error {
 }
 
 // planRequests computes the new files. It writes only the paths of kubeadm's leaf credentials, CAs and sa.pub, whatever
-// the edit names.
+// the edit names, and the operator's copies of admin.conf.
 func (c *credentialsEdit) planRequests(ctx context.Context, f *edit.File) error {
 	all := pki.Credentials(c.node.found)
 	publicKeys, _ := pki.SigningFiles(c.node.found)
@@ -66,6 +66,9 @@ func (c *credentialsEdit) planRequests(ctx context.Context, f *edit.File) error 
 		if err != nil {
 			return fmt.Errorf("%s: %w", change.Name, err)
 		}
+	}
+	if err := c.planAdminCopies(); err != nil {
+		return err
 	}
 	if len(c.Entry.Items) > 0 {
 		c.setMainFile(c.Entry.Items[len(c.Entry.Items)-1].Name)

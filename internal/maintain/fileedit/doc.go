@@ -53,6 +53,8 @@
 // certificate. The components get 90 seconds to recover. If one that was down before stays down, the edit is kept as
 // not verified.
 //
+// The ~/.kube/config of root and of the user of sudo gets the certificate of admin.conf, if its own is replaced or expired.
+//
 // A renewal needs no diagnosis. The node reads its own certificates, and issues each again with its subject and names.
 //
 // # Restarts
