@@ -7,10 +7,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/setup"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	problemid "github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/report"
@@ -71,20 +73,28 @@ func canRun(c *checks.Check, snap *collectors.Snapshot) bool {
 	return !slices.ContainsFunc(c.Needs, func(f collectors.Any) bool { return !snap.Has(f) })
 }
 
-// observesState includes why a process exits, and the check that declares a hazard until a certificate has expired.
+// otherStateChecks find a state although they declare another condition, such as a hazard until a certificate has expired.
+var otherStateChecks = []*checks.Check{
+	certificates.ServingExpiring, certificates.FilesExpiring, certificates.KubeconfigSelf, setup.RBACDefaults,
+}
+
+// observesState includes why a process exits.
 func observesState(c *checks.Check) bool {
-	return trait.Has(c.Observes, trait.Instant) || c.Observes == condition.FatalError || c == certificates.ServingExpiring
+	return trait.Has(c.Observes, trait.Instant) || c.Observes == condition.FatalError || slices.Contains(otherStateChecks, c)
 }
 
 func isBadState(f checks.Finding) bool {
-	return f.Status.Bad() && !f.Thin && trait.Has(f.Observation.Kind, trait.Instant)
+	isState := trait.Has(f.Observation.Kind, trait.Instant) || f.Has(problemid.OfDefaultRBAC)
+	return f.Status.Bad() && !f.Thin && isState
 }
 
 // isCertain requires a critical problem with a state that was measured, as the window may end what was only logged. The
-// root is a state too, or says why a process exits. A mere symptom is no answer: its cause may show only over the window.
+// root is a state too, a confirmed setting, or says why a process exits. A mere symptom is no answer: its cause may show
+// only over the window.
 func isCertain(p diagnose.Problem) bool {
 	isMeasured := func(f checks.Finding) bool { return isBadState(f) && !f.Observation.Logged }
-	hasFinalRoot := isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError
+	isProvenSetting := p.Root.Observation.Kind == condition.ConfigChanged && p.Confidence == diagnose.Confirmed
+	hasFinalRoot := isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError || isProvenSetting
 	isCriticalCause := p.Status() == checks.Critical && p.Confidence != diagnose.SymptomOnly
 	return isCriticalCause && hasFinalRoot && slices.ContainsFunc(p.Findings(), isMeasured)
 }
