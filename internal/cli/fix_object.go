@@ -45,7 +45,7 @@ only configuration that has no dependents.
 		},
 	}
 	f.addCluster(cmd)
-	f.addChanges(cmd.Flags(), edit.Set, edit.Remove, edit.Append, edit.Delete)
+	f.addChanges(cmd.Flags(), edit.Set, edit.Remove, edit.Append, edit.Delete, edit.RollBack, edit.ExemptControlPlane)
 	return cmd
 }
 

@@ -53,7 +53,8 @@
 //
 // # Edits of several objects
 //
-// ktriage fix rbac-defaults and ktriage fix nodes write several objects in one transaction, which one undo takes back.
+// ktriage fix rbac-defaults, nodes and ca-bundle write several objects in one transaction, which one undo takes back.
+// ktriage fix finalizers is the only edit of objects that are being deleted, and has no undo.
 // If such an edit has many objects, its preview has one line for each object that it creates or deletes.
 //
 // # Undo

@@ -60,6 +60,8 @@ type object struct {
 	After  document `json:"after"`
 	// Restart is set for a workload that is only restarted, so that its pods read the object before it.
 	Restart bool `json:"restart,omitempty"`
+	// Released is set for a deleted object that loses finalizers, and may then be gone.
+	Released bool `json:"released,omitempty"`
 
 	// Until the first write: what was read, and what is sent.
 	written bool
@@ -151,7 +153,7 @@ func (e *Edit) State(ctx context.Context) (txn.State, error) {
 		switch now = bare(now); {
 		case err != nil:
 			return 0, e.stranded(err)
-		case has(now, x.Before, x.After):
+		case has(now, x.Before, x.After), x.Released && now == nil:
 			after++
 		case has(now, x.After, x.Before):
 			before++
@@ -177,6 +179,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	if halt, _ := e.get(ctx, "/api/v1/namespaces/kube-system/configmaps/"+cluster.HaltName); halt != nil && d == txn.Forward {
 		return p, errors.New("the ConfigMap kube-system/" + cluster.HaltName + " halts remediation")
 	}
+	if e.Objects[0].Released && d == txn.Back {
+		return p, errFinalized
+	}
 	for _, x := range e.Objects {
 		now, err := e.get(ctx, x.Path)
 		var next document
@@ -192,6 +197,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		}
 		p.Notes = append(p.Notes, warnings...)
 		p.Diff += e.diff(x, now, next)
+		if x.Released {
+			continue
+		}
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
 			p.Notes = append(p.Notes, w.disturbance(old))
@@ -211,6 +219,10 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		}
 		isNeedless := func(note string) bool { return note == "" || slices.Contains(p.Notes, note) }
 		p.Notes = append(p.Notes, slices.DeleteFunc(notes, isNeedless)...)
+	}
+	if e.Objects[0].Released {
+		p.Notes = append(p.Notes, e.caution, "this cannot be undone: "+errFinalized.Error())
+		return p, e.update()
 	}
 	notes, err := e.planExercises(ctx, d)
 	if err != nil {
@@ -260,6 +272,9 @@ func (e *Edit) update() (err error) {
 
 // Write implements [txn.Target].
 func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
+	if e.Objects[0].Released {
+		return e.writeReleased(ctx, d)
+	}
 	objects := slices.Clone(e.Objects)
 	e.expected, e.floor = e.Worked, e.Available
 	if e.finished { // what has broken since the edit is not the fault of its undo

@@ -24,6 +24,9 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 		}
 	}
 	x := e.Objects[0]
+	if x.Released {
+		return errFinalized
+	}
 	if wasKilled := e.earlierPods == nil; wasKilled && d == txn.Back && x.changesProgramOnData(txn.Forward) {
 		return errors.New("a pod may have migrated its data since the change; read its log first")
 	}

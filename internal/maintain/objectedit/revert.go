@@ -39,6 +39,10 @@ func (a api) apply(ctx context.Context, x *object, c edit.Change, doc any) (any,
 		return addonfile.Apply(doc, c)
 	case c.Op == edit.RestoreTemplate:
 		return a.restoreTemplate(ctx, x, c.Name, doc.(document))
+	case c.Op == edit.RollBack:
+		return a.restoreTemplate(ctx, x, edit.PodTemplate, doc.(document))
+	case c.Op == edit.ExemptControlPlane:
+		return exemption(c.Name).Apply(doc)
 	}
 	return c.Apply(doc)
 }

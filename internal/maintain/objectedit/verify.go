@@ -25,6 +25,9 @@ var errReverted = errors.New("the change did not hold: something has changed the
 
 // Verify implements [txn.Target].
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
+	if e.Objects[0].Released {
+		return e.verifyReleased(ctx)
+	}
 	var (
 		start                = time.Now()
 		well, calm, advanced = start, start, start // the last time with any trouble, without worse signs, with a new ready pod

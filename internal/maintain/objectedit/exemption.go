@@ -1,0 +1,25 @@
+package objectedit
+
+import (
+	"fmt"
+
+	"github.com/ktriage/ktriage/internal/edit"
+)
+
+// notOfControlPlane is a CEL expression that is false for the requests without which the control plane stops.
+// Those are the writes of Leases, and the status updates, bindings, tokens and reviews of its components and of kubelets.
+// A pod that one of them creates is still sent to the webhook.
+const notOfControlPlane = `request.resource.group != 'coordination.k8s.io' && !(` +
+	`(request.userInfo.username.startsWith('system:node:') || ` +
+	`request.userInfo.username in ['system:apiserver', 'system:kube-controller-manager', 'system:kube-scheduler']) && ` +
+	`((has(request.subResource) && request.subResource != '') || ` +
+	`request.resource.resource in ['nodes', 'events', 'subjectaccessreviews', 'tokenreviews']))`
+
+// exemption returns the change that [edit.ExemptControlPlane] stands for.
+func exemption(webhook string) edit.Change {
+	return edit.Change{
+		Op:    edit.Append,
+		Name:  "webhooks[name=" + webhook + "].matchConditions",
+		Value: fmt.Sprintf("{name: %s, expression: %q}", edit.ControlPlaneExemption, notOfControlPlane),
+	}
+}
