@@ -70,6 +70,10 @@ func notProgressing(p *checks.Pass) {
 		if w, _ := waits.Find(d.Example); w.Pod.Name != "" {
 			v.Note(checks.NoteReason, "the rollout waits for pod %s/%s, which %s", w.Namespace, w.Pod.Name, w.Pod.Why())
 		}
+		if allWaitForGates(waits, d.Names) && len(d.Names) == d.Objects { // scheduler-gated-pods says whether that is intended
+			v.Status = checks.Info
+			v.Note(checks.NoteExcuse, "a scheduling gate holds the pod back, as a job queue does")
+		}
 		if d.Oldest > 0 { // a description does not tell
 			v.Note(checks.NoteTime, "%s passed %s ago", deadline, checks.Span(d.Oldest))
 		}
@@ -77,4 +81,12 @@ func notProgressing(p *checks.Pass) {
 			v.Mark("deployment="+n).With(condition.Owner, "Deployment "+n)
 		}
 	}
+}
+
+// allWaitForGates reports whether each of some Deployments waits for a pod that has a scheduling gate.
+func allWaitForGates(waits rollout.Waits, deployments []string) bool {
+	return !slices.ContainsFunc(deployments, func(id string) bool {
+		w, _ := waits.Find(id)
+		return !w.Pod.IsGated
+	})
 }

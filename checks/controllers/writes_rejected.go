@@ -10,12 +10,14 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
+	"github.com/ktriage/ktriage/checks/internal/provisioner"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
@@ -30,7 +32,7 @@ var WritesRejected = &checks.Check{
 	Title:     "no controller's writes are rejected repeatedly",
 	Doc:       writesRejectedDoc,
 	Observes:  condition.WritesRejected,
-	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached},
+	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached, addon.Deployments},
 	Remedies: []checks.Remedy{{
 		Title:   "show the object's events",
 		Command: "kubectl -n {ns} get events --field-selector involvedObject.name={obj}",
@@ -112,9 +114,14 @@ func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict
 	if namespace, _, ok := strings.Cut(w.Object, "/"); ok {
 		x.namespace = namespace
 	}
-	return x.blame(p.Warn(collectors.Target{Component: collectors.Controllers, Name: w.Object},
+	v := x.blame(p.Warn(collectors.Target{Component: collectors.Controllers, Name: w.Object},
 		"%s: %s rejected the write of %s for this %s %s", w.Reason, x.rejecter(), w.Controller, w.Kind, checks.Times(w.Count)).
 		About(subject.Object(w.Kind, w.Object)).Quoting(w.Message))
+	if w.Reason == "ProvisioningFailed" {
+		name, _, _ := strings.Cut(w.Controller, "_") // its pod and an ID follow
+		provisioner.Follow(p, v, name, w.Message)
+	}
+	return v
 }
 
 // reportUnreported reports the steady rejections in the API servers' metrics that no Event accounts for.

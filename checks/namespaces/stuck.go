@@ -126,7 +126,11 @@ func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 		v.Mark("lag").With(condition.Queue, "namespace").Observes(condition.NotReconciled)
 	}
 	if n.By == namespaces.Finalizer || n.By == namespaces.Own {
-		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, n.Names...).Remedy(finalizer.Repairs(n.Names...)...)
+		editable := n.Name
+		if n.InSpec {
+			editable = ""
+		}
+		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, n.Names...).Remedy(finalizer.Repairs(editable, n.Names...)...)
 	}
 	if n.By == namespaces.Discovery || n.By == namespaces.Deletion {
 		for _, gv := range n.Names {

@@ -17,6 +17,8 @@ type blocker struct {
 	text  string
 	cause condition.Kind // empty if the object's own reason is unknown
 	node  string         // on which it is
+	// provisioner is the one that has been asked for the volume of a claim.
+	provisioner string
 }
 
 func exampleOf(p *checks.Pass, g pods.Group) pods.Waiter {
@@ -57,7 +59,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	unbound, _ := checks.One(p, controllers.ComparedClaims) // without it, the scheduler's message stands alone
 	for _, name := range w.Mounts {
 		if claim, ok := unbound[w.Namespace+"/"+name]; ok {
-			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why)}
+			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why), provisioner: claim.Provisioner}
 			if claim.ClassMissing {
 				b.cause = condition.StorageClassMissing
 			}

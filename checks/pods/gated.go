@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -73,7 +74,7 @@ func forgotten(p *checks.Pass, groups []pods.Group) bool {
 		waitersOf(g).Cover(p.Warn(pods.All, "%s: no controller has removed the gate %s", been(g, "SchedulingGated"), g.Key)).
 			SawAmount(pods.Pending, "oldest", checks.SpanOf(g.Oldest), checks.SpanOf(gatedFor), "project default").
 			Number("pods", float64(g.Count)).Number("oldest", g.Oldest.Seconds()).Observes(condition.PodsUnschedulable).Mark(pending.Gated).
-			With(condition.Owner, w.Owner.Kind+" "+w.Namespace+"/"+w.Owner.Name).With(pending.ExamplePod, g.Example)
+			With(condition.Owner, w.Owner.Kind+" "+w.Namespace+"/"+w.Owner.Name).With(pending.ExamplePod, g.Example).With(addon.Gate, w.Gates...)
 		return true
 	}
 	return false

@@ -2,9 +2,11 @@ package pods
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/provisioner"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -41,6 +43,16 @@ func unprovisioned(p *checks.Pass) {
 		for _, w := range g.Workloads {
 			v.With(condition.Owner, w.String())
 		}
+		provisioner.Follow(p, v, volume.By, volume.Told.Message)
 		g.Waiters().Cover(graceOf(wait, brief).Apply(v))
 	}
+}
+
+// isPastConflict reports whether the scheduler has retried a write conflict, and now waits for the volume of a group's example.
+// The pod keeps the old error meanwhile.
+func isPastConflict(p *checks.Pass, g pods.Group) bool {
+	volumes, _ := checks.One(p, pods.Volumes)
+	w := exampleOf(p, g)
+	_, _, waits := pods.Makes(volumes, w)
+	return waits && strings.Contains(w.Raw, "the object has been modified")
 }

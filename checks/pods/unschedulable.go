@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/autoscaler"
+	"github.com/ktriage/ktriage/checks/internal/provisioner"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -20,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -39,7 +41,7 @@ var Unschedulable = &checks.Check{
 	Needs: []collectors.Any{
 		pods.Pending, pods.Waiting, placement.Seen, cluster.Instances, scheduler.Pending, scheduler.Elected.Leads,
 		leases.Leases, nodes.Taints, cluster.WhatKind, nodes.Conditions, controllers.ComparedClaims, controllers.QuotaNumbers, controllers.TerminatingOn,
-		controllers.Preemptors, pods.ScaleUps, pods.LateTrails, pods.Volumes,
+		controllers.Preemptors, pods.ScaleUps, pods.LateTrails, pods.Volumes, addon.Deployments,
 	},
 	Remedies: []checks.Remedy{
 		{
@@ -173,6 +175,9 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 	if waits != "" {
 		v.Saw(leases.Leases, "nodes may be added by", waits, "", "")
 	}
+	if behind.provisioner != "" {
+		provisioner.Follow(p, v, behind.provisioner, "")
+	}
 	behind.annotate(v, !slices.ContainsFunc(groups[1:], func(g pods.Group) bool { return !waitersOf(g).Chronic() }))
 	if exampleOf(p, groups[0]).Said.LacksClaim() {
 		v.With(condition.Resource, "persistentvolumeclaims")
@@ -246,11 +251,11 @@ func waitersOf(g pods.Group) impact.Waiters {
 // failing tells of pods at which the scheduler itself met an error: whether they
 // fit on a node nobody knows.
 func failing(p *checks.Pass, c pods.Census) {
-	groups := c.By(pods.Failing)
+	groups := slices.DeleteFunc(c.By(pods.Failing), func(g pods.Group) bool { return isPastConflict(p, g) })
 	if len(groups) == 0 {
 		return
 	}
-	all := c.Sum(pods.Failing)
+	all := pods.Census{Groups: groups}.Sum(pods.Failing)
 	extender, diagnosis := fromExtender(exampleOf(p, groups[0]).Raw), ""
 	if extender {
 		diagnosis = "a scheduler extender fails: "

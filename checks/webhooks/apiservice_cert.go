@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 //go:embed apiservice_cert.md
@@ -21,7 +22,7 @@ var APIServiceCert = &checks.Check{
 	Title:     "every extension API server's certificate matches its APIService",
 	Doc:       aPIServiceCertDoc,
 	Observes:  condition.Hazard,
-	Needs:     []collectors.Any{webhooks.Extensions, webhooks.Shown, webhooks.Backends, cluster.Clock},
+	Needs:     []collectors.Any{webhooks.Extensions, webhooks.Shown, webhooks.Backends, cluster.Clock, addon.Deployments},
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the APIService's caBundle",
@@ -72,10 +73,15 @@ func aPIServiceCert(p *checks.Pass) {
 		case gap != nil:
 			p.Unknown(t, nameService(gap, e.Service))
 		default:
-			found, refused := shown(p, clock.Server(p), chain, webhooks.Caller{Service: e.Service, Bundle: e.Bundle}, fails)
+			caller := webhooks.Caller{Service: e.Service, Bundle: e.Bundle}
+			found, refused := shown(p, clock.Server(p), chain, caller, fails)
 			v := sawChain(p, found.report(p, t).About(apiServiceRef(e.Name)), e.Name, chain)
 			if refused {
 				v.Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
+			}
+			if refused && shownFault(clock.Server(p), chain, caller) == bundleFault {
+				followInjector(p, v, e.CAManager)
+				blameBundles(v.OnlyRemedy(trustService(e.Service)), e.Service)
 			}
 		}
 	}

@@ -27,7 +27,7 @@ var APIServiceUnavailable = &checks.Check{
 	Title:     "every APIService is available",
 	Doc:       apiServiceUnavailableDoc,
 	Observes:  condition.APIServiceDown,
-	Needs:     []collectors.Any{webhooks.Extensions, webhooks.Backends, cluster.Clock},
+	Needs:     append([]collectors.Any{webhooks.Extensions, webhooks.Backends, webhooks.Uninstalled, cluster.Clock}, configNeeds...),
 	Remedies: []checks.Remedy{
 		{
 			Title:   "show the APIService's Service and conditions",
@@ -90,7 +90,9 @@ func apiServiceUnavailable(p *checks.Pass) {
 			v = p.Warn(t, "%s has been unavailable for %s (%s)", e.GroupVersion(), checks.Span(age), cause).
 				Quote(checks.Quote{Text: e.Message, Paraphrased: cause != e.Reason}).
 				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
-			if e.Reason == "ServiceNotFound" { // a backend that only fails keeps its Service
+			if isUninstalled(p, e.Service, e.Owner) {
+				removeLeftovers(p, v, e.Service.Namespace, restoreExtension)
+			} else if e.Reason == "ServiceNotFound" { // a backend that only fails keeps its Service
 				v.OnlyRemedy(removeExtension, restoreExtension)
 			} else if cause != e.Reason {
 				v.Remedy(checks.Remedy{

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
@@ -23,7 +21,7 @@ var BackendMissing = &checks.Check{
 	Title:     "every admission webhook's Service has a ready endpoint",
 	Doc:       backendMissingDoc,
 	Observes:  condition.WebhookBackendMissing,
-	Needs:     append([]collectors.Any{webhooks.Backends, webhooks.Uninstalled}, configNeeds...),
+	Needs:     append([]collectors.Any{webhooks.Backends, webhooks.Uninstalled, webhooks.Extensions}, configNeeds...),
 	Remedies:  []checks.Remedy{showWebhook, reinstall, bypassAny},
 	Run:       backendMissing,
 }
@@ -80,10 +78,9 @@ func backendMissing(p *checks.Pass) {
 		case len(bad) > 0:
 			v := worst.report(p, t)
 			if areLeftovers(p, bad) {
-				v.Note(checks.NoteReason, leftoverReason, bad[0].Service.Namespace)
-				v.OnlyRemedy(removeLeftovers(c, bad)...)
+				removeLeftovers(p, v, bad[0].Service.Namespace, reinstall)
 			} else {
-				adviseOnBackend(v, bad, backends)
+				adviseOnBackend(p, v, bad, backends)
 			}
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
@@ -99,41 +96,13 @@ func backendMissing(p *checks.Pass) {
 }
 
 // adviseOnBackend adds the steps for webhooks whose backend may come back.
-func adviseOnBackend(v *checks.Verdict, bad []hook, backends map[string]webhooks.Backend) {
+func adviseOnBackend(p *checks.Pass, v *checks.Verdict, bad []hook, backends map[string]webhooks.Backend) {
 	if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
 		v.OnlyRemedy(restoreBackend)
 	}
-	v.OnlyRemedy(showWebhook).OnlyRemedy(repairsOf(bad, backends)...)
-	if slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
-		v.Flag(condition.BlocksOwnBackend)
+	v.OnlyRemedy(showWebhook)
+	if !narrow(p, v, bad, withoutBackend(backends), reinstall) {
+		v.OnlyRemedy(reinstall)
 	}
-}
-
-// repairsOf restores the backends of some webhooks. If one of them would reject that, the bypass comes first.
-func repairsOf(bad []hook, backends map[string]webhooks.Backend) []checks.Remedy {
-	ways := waysOut(bad, openRecipe)
-	if !slices.ContainsFunc(bad, func(h hook) bool { return rejectsOwnBackend(h, backends[h.Service.ID()]) }) {
-		return slices.Insert(ways, 0, reinstall)
-	}
-	ways[0].Title, ways[0].If = "set failurePolicy=Ignore, because the webhook also blocks the writes that would restore its own pods", ""
-	return slices.Insert(ways, 1, checks.Remedy{
-		Title: "restore the webhook's Service and pods; once they are ready, set failurePolicy back to Fail", If: inUse, Then: true, Risk: checks.Disruptive,
-	})
-}
-
-// rejectsOwnBackend reports whether a webhook intercepts a write that its backend needs: of its Service, or of a new pod.
-func rejectsOwnBackend(h hook, b webhooks.Backend) bool {
-	if !h.Closed || h.reach == nil || !h.reach.Own || h.Conditions > 0 {
-		return false
-	}
-	takesAll := func(resource string, op admissionv1.OperationType) bool {
-		return h.Objects.Empty() && h.Takes("", resource, op)
-	}
-	switch {
-	case !b.Exists && takesAll("services", admissionv1.Create):
-		return true
-	case b.Ready > 0: // the Service lacks the port
-		return takesAll("services", admissionv1.Update)
-	}
-	return takesAll("pods/binding", admissionv1.Create) || (h.Takes("", "pods", admissionv1.Create) && takesOwn(h, b))
+	v.OnlyRemedy(waysOut(bad, openRecipe)...)
 }

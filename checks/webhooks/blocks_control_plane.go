@@ -63,6 +63,7 @@ type denier struct {
 	key    condition.Key
 	name   string
 	denied float64
+	hook   hook // zero for a policy
 }
 
 func blocksControlPlane(p *checks.Pass) {
@@ -96,6 +97,8 @@ func blocksControlPlane(p *checks.Pass) {
 				v.Flag(condition.Inferred)
 			} else if x := policy.Find(p, d.name); d.key == condition.Policy && matches(x, w.group, resource) && !v.OwnRemediesOnly {
 				v.OnlyRemedy(slices.Concat(exemptControlPlane, policy.OnlyWarn(x))...)
+			} else if d.canExempt(w.group, resource) && !v.OwnRemediesOnly {
+				v.OnlyRemedy(narrowingOf(configuration{d.hook}, func(hook) narrowing { return narrowing{controlPlane: true} }))
 			}
 		}
 	}
@@ -106,6 +109,13 @@ func blocksControlPlane(p *checks.Pass) {
 	default:
 		p.OK(webhooks.All, "no policy or webhook denied lease renewals, status updates or bindings in the window")
 	}
+}
+
+// canExempt reports whether the denier is a webhook that would not get the writes of a resource if it exempted the control plane.
+func (d denier) canExempt(group, resource string) bool {
+	exempting := d.hook
+	exempting.ExemptsControlPlane = true
+	return d.key == condition.Webhook && plain(d.name) && !exempting.Takes(group, resource, admissionv1.Create, admissionv1.Update)
 }
 
 func matches(x functions.Policy, group, resource string) bool {
@@ -145,13 +155,13 @@ func deniers(p *checks.Pass, group, resource string) ([]denier, *collectors.Gap)
 	policies, policyGap, _ := addTallies(p, apiserver.PolicyDenials)
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
 		t := collectors.Target{Component: collectors.Webhooks, Name: policyKind + "/" + name}
-		out = append(out, denier{t, policyRef(name), condition.Policy, name, policies[name].Window})
+		out = append(out, denier{t, policyRef(name), condition.Policy, name, policies[name].Window, hook{}})
 	}
 	calls := readCalls(p)
 	hooks, hookGap := checks.One(p, webhooks.Configured)
 	for _, x := range hooks {
 		if h := (hook{Hook: x}); h.Takes(group, resource, "CREATE", "UPDATE") {
-			out = append(out, denier{configuration{h}.target(), configuration{h}.ref(), condition.Webhook, h.Name, calls.of(h).Denied.Window})
+			out = append(out, denier{configuration{h}.target(), configuration{h}.ref(), condition.Webhook, h.Name, calls.of(h).Denied.Window, h})
 		}
 	}
 	return out, cmp.Or(policyGap, hookGap)

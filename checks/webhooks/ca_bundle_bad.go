@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -25,7 +26,7 @@ var CABundleBad = &checks.Check{
 	Title:     "every webhook has a valid caBundle",
 	Doc:       caBundleBadDoc,
 	Observes:  condition.WebhookCertInvalid,
-	Needs:     append([]collectors.Any{controllers.Refused, cluster.Clock}, configNeeds...),
+	Needs:     append([]collectors.Any{controllers.Refused, cluster.Clock, addon.Deployments}, configNeeds...),
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the first webhook's caBundle",
@@ -75,7 +76,12 @@ func caBundleBad(p *checks.Pass) {
 			sawBundle(p, v, h)
 		}
 		if refused := slices.DeleteFunc(slices.Clone(bad), func(h hook) bool { return !bundleRejected(p, h) }); len(refused) > 0 {
-			v.OnlyRemedy(certSteps(refused, faultOf(p, refused[0]), true)...)
+			fault := faultOf(p, refused[0])
+			v.OnlyRemedy(certSteps(refused, fault, true)...)
+			if fault == bundleFault && refused[0].Service.Name != "" {
+				followInjector(p, v, refused[0].CAManager)
+				blameBundles(v, refused[0].Service)
+			}
 		} else if worst.status.Bad() {
 			v.Observes(condition.Hazard).OnlyRemedy(certSteps(bad, caFault, false)...)
 		}

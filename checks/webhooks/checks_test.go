@@ -21,7 +21,7 @@ func TestRepairComesBeforeBypassAndDeletion(t *testing.T) {
 		object    = "fix object validatingwebhookconfiguration/guard "
 		bypass    = object + "--set webhooks[name=guard.example.com].failurePolicy=Ignore"
 		deletion  = object + "--delete"
-		setBundle = object + "--set webhooks[name=guard.example.com].clientConfig.caBundle=BASE64_CA"
+		setBundle = "fix ca-bundle guard -n shop"
 		managed   = "cert-manager.io/inject-ca-from: policy/serving, meta.helm.sh/release-name: guard"
 	)
 	for _, c := range []struct {
@@ -33,7 +33,7 @@ func TestRepairComesBeforeBypassAndDeletion(t *testing.T) {
 		{ServingCert, "expired", managed, []string{"renew cert-manager Certificate policy/serving", bypass, deletion}},
 		{ServingCert, "other_name", "", []string{"renew the serving certificate", bypass, deletion}},
 		{ServingCert, "other_ca", "", []string{setBundle, bypass, deletion}},
-		{ServingCert, "other_ca", managed, []string{"get cert-manager's cainjector running", bypass, deletion}},
+		{ServingCert, "other_ca", managed, []string{setBundle, bypass, deletion}},
 		{ServingCert, "other_ca_open", "", []string{setBundle, deletion}},
 		{CABundleBad, "wrong", "", []string{setBundle, bypass, deletion}},
 		{CABundleBad, "expired", "", []string{"issue a certificate", bypass, deletion}},
@@ -50,14 +50,13 @@ func TestRepairComesBeforeBypassAndDeletion(t *testing.T) {
 			continue
 		}
 		for i, r := range got {
-			var args string
-			if o, ok := r.Action.(*edit.Object); ok {
-				if args = strings.Join(o.Args(), " "); (o.Owner.Tool == edit.Helm) != (c.annotations != "") {
-					t.Errorf("%s/%s: the owner is %+v", c.check.ID, c.file, o.Owner)
-				}
+			args := commandOf(r)
+			if o, ok := r.Action.(*edit.Object); ok && (o.Owner.Tool == edit.Helm) != (c.annotations != "") {
+				t.Errorf("%s/%s: the owner is %+v", c.check.ID, c.file, o.Owner)
 			}
-			if args != c.want[i] && !strings.HasPrefix(r.Title, c.want[i]) || !r.Cost.NeedsDecision() {
-				t.Errorf("%s/%s: step %d is %q (%s), want the decision %q", c.check.ID, c.file, i+1, r.Title, args, c.want[i])
+			isWanted := args == c.want[i] || strings.HasPrefix(r.Title, c.want[i])
+			if !isWanted || r.Cost.NeedsDecision() == (args == setBundle) {
+				t.Errorf("%s/%s: step %d is %q (%s), want %q", c.check.ID, c.file, i+1, r.Title, args, c.want[i])
 			}
 		}
 	}

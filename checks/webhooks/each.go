@@ -42,22 +42,29 @@ func each(p *checks.Pass) iter.Seq[configuration] {
 			p.Nothing(webhooks.All, "no admission webhook is configured")
 			return
 		}
-		reaches, gap := checks.One(p, webhooks.Reach)
-		var c configuration
-		for i, h := range hs {
-			x := hook{Hook: h, all: reaches.All}
-			if gap == nil && i < len(reaches.Of) {
-				x.reach = &reaches.Of[i]
-			}
-			c = append(c, x)
-			if i+1 == len(hs) || !hs[i+1].Target().Is(h.Target()) {
-				if !yield(c) {
-					return
-				}
-				c = nil
+		for _, c := range configurations(p) {
+			if !yield(c) {
+				return
 			}
 		}
 	}
+}
+
+// configurations returns all configurations, or none if they are not known.
+func configurations(p *checks.Pass) (all []configuration) {
+	hs, _ := checks.One(p, webhooks.Configured)
+	reaches, gap := checks.One(p, webhooks.Reach)
+	for i, h := range hs {
+		x := hook{Hook: h, all: reaches.All}
+		if gap == nil && i < len(reaches.Of) {
+			x.reach = &reaches.Of[i]
+		}
+		if i == 0 || !hs[i-1].Target().Is(h.Target()) {
+			all = append(all, nil)
+		}
+		all[len(all)-1] = append(all[len(all)-1], x)
+	}
+	return all
 }
 
 // configNeeds are the facts that each reads.

@@ -97,7 +97,9 @@ func failOpen(p *checks.Pass) {
 				v.WithCause("the webhook hangs, and each call to it takes %s on average (one request can make several calls)", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
 			succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
-			if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
+			if narrow(p, v, dead, whileHanging, repairBackend) {
+				v.OnlyRemedy(shortenTimeout(dead))
+			} else if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
 				v.Remedy(repairBackend, shortenTimeout(dead))
 			} else if len(dead) > 0 { // the API server's log would only say that the calls time out
 				v.OnlyRemedy(shortenTimeout(dead), thenRepairBackend())

@@ -23,7 +23,7 @@ var FailingClosed = &checks.Check{
 	Title:     "no request is rejected because a webhook call fails",
 	Doc:       failingClosedDoc,
 	Observes:  condition.WebhookFailing,
-	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused, webhooks.Uninstalled}, configNeeds...),
+	Needs:     append([]collectors.Any{apiserver.HookCalls, controllers.Refused, webhooks.Uninstalled, webhooks.Extensions}, configNeeds...),
 	Remedies:  []checks.Remedy{findCallErrors, showWebhook, repairBackend, bypassAny},
 	Run:       failingClosed,
 }
@@ -69,9 +69,9 @@ func failingClosed(p *checks.Pass) {
 		case len(bad) > 0:
 			v := worst.report(p, t)
 			if areLeftovers(p, bad) {
-				v.OnlyRemedy(removeLeftovers(c, bad)...)
+				removeLeftovers(p, v, bad[0].Service.Namespace, reinstall)
 			} else {
-				v.OnlyRemedy(findCallErrors, showWebhook, repairBackend).OnlyRemedy(waysOut(bad, openRecipe)...)
+				adviseOnCalls(p, v, bad)
 			}
 			for _, h := range bad {
 				saw(v, calls, h, p)
@@ -84,6 +84,15 @@ func failingClosed(p *checks.Pass) {
 			p.OK(t, "%s", okay)
 		}
 	}
+}
+
+// adviseOnCalls adds the steps for webhooks whose backend exists, and cannot be called.
+func adviseOnCalls(p *checks.Pass, v *checks.Verdict, bad []hook) {
+	v.OnlyRemedy(findCallErrors, showWebhook)
+	if !narrow(p, v, bad, whileRejecting, repairBackend) {
+		v.OnlyRemedy(repairBackend)
+	}
+	v.OnlyRemedy(waysOut(bad, openRecipe)...)
 }
 
 // failing judges a webhook for want of which requests are, or were last seen

@@ -7,29 +7,50 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
-// leftoverReason says why a webhook counts as left over.
-const leftoverReason = "namespace %s is gone or has no workload, so an uninstall has probably left the webhook behind"
+const uninstalledOnPurpose = "its software was uninstalled on purpose"
+
+// isUninstalled reports whether the backend of an object seems to be gone for good. A GitOps tool may install it again.
+func isUninstalled(p *checks.Pass, backend webhooks.Service, owner edit.Owner) bool {
+	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
+	isManaged := slices.Contains([]edit.Tool{edit.ArgoCD, edit.Flux, edit.OLM}, owner.Tool)
+	return !isManaged && slices.Contains(uninstalled, backend.ID())
+}
 
 // areLeftovers reports whether the backends of all the webhooks seem to be gone for good.
 func areLeftovers(p *checks.Pass, hooks []hook) bool {
-	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
-	mayComeBack := func(h hook) bool {
-		isManaged := slices.Contains([]edit.Tool{edit.ArgoCD, edit.Flux, edit.OLM}, h.Owner.Tool)
-		return isManaged || !slices.Contains(uninstalled, h.Service.ID()) || !plain(h.Name)
-	}
-	return !slices.ContainsFunc(hooks, mayComeBack)
+	return !slices.ContainsFunc(hooks, func(h hook) bool { return !isUninstalled(p, h.Service, h.Owner) || !plain(h.Name) })
 }
 
-// removeLeftovers returns the repairs of some webhooks of a configuration whose backend seems to be gone for good.
-// The second is for a backend that was lost by accident.
-func removeLeftovers(c configuration, leftovers []hook) []checks.Remedy {
-	first := leftovers[0]
-	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: first.Owner}
-	if action.Owner.Tool == edit.Helm { // there is no release left that could create it again
-		action.Owner = edit.Owner{}
+// removeLeftovers adds one repair that removes every webhook and APIService whose backend was uninstalled from a namespace.
+// restore is the repair for a backend that was lost by accident.
+func removeLeftovers(p *checks.Pass, v *checks.Verdict, namespace string, restore checks.Remedy) {
+	var steps []checks.Remedy
+	for _, c := range configurations(p) {
+		leftovers := slices.DeleteFunc(slices.Clone(c), func(h hook) bool {
+			return h.Service.Namespace != namespace || !areLeftovers(p, []hook{h})
+		})
+		if len(leftovers) > 0 {
+			steps = append(steps, removeWebhooks(c, leftovers))
+		}
 	}
+	extensions, _ := checks.One(p, webhooks.Extensions) // their own check reports the gap
+	for _, e := range extensions {
+		if e.Service.Namespace == namespace && !e.Available && isUninstalled(p, e.Service, e.Owner) {
+			steps = append(steps, removeAPIService(e))
+		}
+	}
+	v.Note(checks.NoteReason, "namespace %s is gone or has no workload for that Service, so an uninstall has probably left this behind", namespace)
+	v.With(addon.Faulty, "Namespace "+namespace)
+	v.OnlyRemedy(asOneRepair(steps)...).OnlyRemedy(restore)
+}
+
+// removeWebhooks removes some webhooks of a configuration.
+func removeWebhooks(c configuration, leftovers []hook) checks.Remedy {
+	first := leftovers[0]
+	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: ownerAfterUninstall(first.Owner)}
 	var names []string
 	for _, h := range leftovers {
 		names = append(names, h.Name)
@@ -44,12 +65,28 @@ func removeLeftovers(c configuration, leftovers []hook) []checks.Remedy {
 	if first.Kind == webhooks.Mutating {
 		purpose = "mutation"
 	}
-	givesUp := "the " + purpose + " of requests by " + checks.List(names, 2) + ", until its software is installed again"
-	return []checks.Remedy{{
+	return removal(title, action, "the "+purpose+" of requests by "+checks.List(names, 2))
+}
+
+func removeAPIService(e webhooks.Extension) checks.Remedy {
+	action := &edit.Object{Resource: "apiservice", Name: e.Name, Owner: ownerAfterUninstall(e.Owner), Changes: []edit.Change{{Op: edit.Delete}}}
+	return removal("delete the leftover "+apiServiceRef(e.Name).String(), action, "the API "+e.GroupVersion())
+}
+
+func removal(title string, action *edit.Object, lost string) checks.Remedy {
+	return checks.Remedy{
 		Title:  title,
-		If:     "its software was uninstalled on purpose",
+		If:     uninstalledOnPurpose,
 		Action: action,
 		Risk:   checks.Disruptive,
-		Cost:   effect.Cost{Confined: true, Undo: effect.Journal, GivesUp: givesUp},
-	}, reinstall}
+		Cost:   effect.Cost{Confined: true, Undo: effect.Journal, GivesUp: lost + ", until its software is installed again"},
+	}
+}
+
+// ownerAfterUninstall leaves out Helm, because there is no release left that could create the object again.
+func ownerAfterUninstall(o edit.Owner) edit.Owner {
+	if o.Tool == edit.Helm {
+		return edit.Owner{}
+	}
+	return o
 }

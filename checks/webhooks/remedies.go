@@ -8,7 +8,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // These stand for the steps of a finding where only the check is described.
@@ -91,8 +93,8 @@ func repairCert(hs []hook, fault certFault) checks.Remedy {
 	managed := plain(namespace) && plain(name)
 	r := checks.Remedy{Risk: checks.Disruptive}
 	switch {
-	case managed && fault == bundleFault:
-		r.Title = fmt.Sprintf("get cert-manager's cainjector running, which copies the CA of Certificate %s to the caBundle, and restart the pods of %s", h.Certificate, backend)
+	case fault == bundleFault && h.Service.Name != "":
+		return trustService(h.Service)
 	case managed:
 		r.Title = fmt.Sprintf("renew cert-manager Certificate %s, and restart the pods of %s", h.Certificate, backend)
 		if fault == caFault {
@@ -110,4 +112,20 @@ func repairCert(hs []hook, fault certFault) checks.Remedy {
 		r.Action, r.Cost.Undo = change(hs, edit.Set, "clientConfig.caBundle", "BASE64_CA"), effect.Journal
 	}
 	return r
+}
+
+// trustService repairs every caBundle for a Service.
+func trustService(s webhooks.Service) checks.Remedy {
+	return checks.Remedy{
+		Title:  "make every caBundle for Service " + s.ID() + " match the certificate that it serves",
+		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name},
+		Risk:   checks.Disruptive,
+		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
+	}
+}
+
+// followInjector records the Deployment that keeps a caBundle current. The check needs [addon.Deployments].
+func followInjector(p *checks.Pass, v *checks.Verdict, manager string) {
+	deployments, _ := checks.One(p, addon.Deployments) // without it, the caBundle is repaired directly
+	v.With(addon.Deployment, deployments.OfManager(manager))
 }

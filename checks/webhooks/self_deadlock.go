@@ -2,17 +2,14 @@ package webhooks
 
 import (
 	_ "embed"
-	"fmt"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed self_deadlock.md
@@ -73,9 +70,13 @@ func selfDeadlock(p *checks.Pass) {
 		case locked != nil:
 			v := p.Critical(t, "%sthe webhook is in a deadlock, because it intercepts pod creation in its own namespace %s, and none of its pods is ready", c.name(*locked), locked.Service.Namespace).
 				About(c.ref())
+			narrow(p, v, []hook{*locked}, withoutBackend(backends), reinstall)
 			saidAbout(v, *locked)
 		case latent != nil:
 			v := p.Info(t, "%sit intercepts pod creation in its own namespace %s", c.name(*latent), latent.Service.Namespace).About(c.ref()).WithEffect("losing all its pods would deadlock")
+			if plain(latent.Name) {
+				v.OnlyRemedy(narrowingOf(configuration{*latent}, func(hook) narrowing { return narrowing{ownNamespace: true} }))
+			}
 			saidAbout(v, *latent)
 		default:
 			p.OK(t, "does not intercept its own pods")
@@ -84,11 +85,6 @@ func selfDeadlock(p *checks.Pass) {
 }
 
 func saidAbout(v *checks.Verdict, h hook) {
-	own := fmt.Sprintf("{key: kubernetes.io/metadata.name, operator: NotIn, values: [%q]}", h.Service.Namespace)
-	v.OnlyRemedy(checks.Remedy{
-		Title: "exclude the webhook's own namespace", Action: change([]hook{h}, edit.Append, "namespaceSelector.matchExpressions", own),
-		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks in namespace " + h.Service.Namespace},
-	})
 	v.Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "").
 		Saw(webhooks.Reach, "namespaceSelector selects "+h.Service.Namespace, "true", "", "")
 	h.identify(v)

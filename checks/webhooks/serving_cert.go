@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 //go:embed serving_cert.md
@@ -27,7 +28,7 @@ var ServingCert = &checks.Check{
 	Title:     "every webhook's serving certificate matches its caBundle",
 	Doc:       servingCertDoc,
 	Observes:  condition.Hazard,
-	Needs:     append([]collectors.Any{webhooks.Shown, webhooks.Conversions, webhooks.Backends, cluster.Clock}, configNeeds...),
+	Needs:     append([]collectors.Any{webhooks.Shown, webhooks.Conversions, webhooks.Backends, cluster.Clock, addon.Deployments}, configNeeds...),
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the certificate that the webhook serves",
@@ -118,7 +119,12 @@ func servingCert(p *checks.Pass) {
 			}
 			if len(bad) > 0 {
 				chain, _ := checks.Of(p, webhooks.Shown, bad[0].Service.Door())
-				v.OnlyRemedy(certSteps(bad, shownFault(clock.Server(p), chain, bad[0].Caller), len(refused) > 0)...)
+				fault := shownFault(clock.Server(p), chain, bad[0].Caller)
+				v.OnlyRemedy(certSteps(bad, fault, len(refused) > 0)...)
+				if fault == bundleFault {
+					followInjector(p, v, bad[0].CAManager)
+					blameBundles(v, bad[0].Service)
+				}
 			}
 			for _, h := range bad {
 				h.marks(v, h.Vital())
@@ -159,8 +165,14 @@ func converters(p *checks.Pass, backends map[string]webhooks.Backend, backendGap
 		if refused {
 			v.Observes(condition.WebhookCertInvalid).Mark("refused=" + c.Service.ID())
 		}
+		if refused && shownFault(clock.Server(p), chain, c.Caller) == bundleFault {
+			blameBundles(v.OnlyRemedy(trustService(c.Service)), c.Service)
+		}
 	}
 }
+
+// blameBundles makes one problem of all the objects whose caBundle does not verify a Service's certificate.
+func blameBundles(v *checks.Verdict, s webhooks.Service) { v.With(addon.Faulty, "Service "+s.ID()) }
 
 func sawChain(p *checks.Pass, v *checks.Verdict, name string, chain certificates.Chain) *checks.Verdict {
 	leaf := chain.Leaf()

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	_ "embed"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -42,6 +43,7 @@ var TerminatingPods = &checks.Check{
 
 func blameFinalizer(_ *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	if h.Finalizer != "" {
-		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer).OnlyRemedy(finalizer.Repairs(h.Finalizer)...)
+		namespace, _, _ := strings.Cut(h.Example, "/")
+		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer).OnlyRemedy(finalizer.Repairs(namespace, h.Finalizer)...)
 	}
 }

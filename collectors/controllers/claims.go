@@ -81,6 +81,8 @@ type UnboundClaim struct {
 	Why          string
 	ClassMissing bool
 	Compared     bool // Why is about the nearest volume
+	// Provisioner is the one that has been asked for the volume, if any.
+	Provisioner string
 
 	static *corev1.PersistentVolumeClaim // set if only an existing volume can bind to it
 }
@@ -91,7 +93,7 @@ func (c *claims) unbound(o *corev1.PersistentVolumeClaim) UnboundClaim {
 	class := o.Spec.StorageClassName
 	switch asked := cmp.Or(o.Annotations[provisioner], o.Annotations[provisionerBefore]); {
 	case asked != "" && asked != noProvisioner:
-		return UnboundClaim{Why: "no volume from the provisioner " + asked + " yet"}
+		return UnboundClaim{Why: "no volume from the provisioner " + asked + " yet", Provisioner: asked}
 	case o.Spec.VolumeName != "":
 		return UnboundClaim{Why: "its PersistentVolume " + o.Spec.VolumeName + " is missing, taken or does not match", static: o}
 	case class == nil:

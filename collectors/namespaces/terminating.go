@@ -38,6 +38,8 @@ type Terminating struct {
 	Names   []string
 	Message string // the controller's own
 	HasPods bool   // Message says that pods remain
+	// InSpec is set if one of its own finalizers is in its spec, which only the finalize subresource can change.
+	InSpec bool
 }
 
 // A Deleting is every namespace that is being deleted.
@@ -121,6 +123,7 @@ func newTerminating(o *corev1.Namespace) Terminating {
 	for _, f := range o.Spec.Finalizers {
 		if f != corev1.FinalizerKubernetes {
 			t.By, t.Names = Own, append(t.Names, string(f))
+			t.InSpec = true
 		}
 	}
 	if !slices.Contains(o.Spec.Finalizers, corev1.FinalizerKubernetes) && len(o.Finalizers) > 0 {

@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // An Extension is a group and version of the API that another API server
@@ -23,6 +24,9 @@ type Extension struct {
 	Message   string
 	Since     time.Time
 	Undated   bool // its timestamps give only lower bounds for its ages
+	Owner     edit.Owner
+	// CAManager is the field manager that last wrote its caBundle.
+	CAManager string
 }
 
 // GroupVersion is as messages name it: "metrics.k8s.io/v1beta1".
@@ -52,7 +56,7 @@ var Extensions = &collectors.Fact[[]Extension]{
 func newExtension(a *objects.APIService) Extension {
 	e := Extension{
 		Name: a.Name, Group: a.Spec.Group, Version: a.Spec.Version, Undated: objects.Undated(a),
-		Service: Service{a.Spec.Service.Namespace, a.Spec.Service.Name, 443},
+		Service: Service{a.Spec.Service.Namespace, a.Spec.Service.Name, 443}, Owner: edit.OwnerOf(a), CAManager: caManagerOf(a),
 	}
 	e.Bundle, e.Insecure = certificates.ReadBundle(a.Spec.CABundle), a.Spec.InsecureSkipTLSVerify
 	if p := a.Spec.Service.Port; p != nil {

@@ -1,7 +1,9 @@
 package webhooks
 
 import (
+	"bytes"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,6 +54,10 @@ type Hook struct {
 	Owner      edit.Owner      // of the configuration
 	// Certificate is the cert-manager Certificate, as NAMESPACE/NAME, whose CA is injected as the caBundle.
 	Certificate string
+	// CAManager is the field manager that last wrote a caBundle of the configuration.
+	CAManager string
+	// ExemptsControlPlane is set if it has the match condition of ktriage fix, which Conditions does not count.
+	ExemptsControlPlane bool
 }
 
 // Target is the hook's configuration as a thing that is judged: "kubectl get"
@@ -94,20 +100,47 @@ func Of(o objects.Object) []Hook {
 	switch o := o.(type) {
 	case *admissionv1.ValidatingWebhookConfiguration:
 		for _, w := range o.Webhooks {
-			out = append(out, newHook(Hook{Kind: Validating, Config: o.Name, Name: w.Name, Rules: w.Rules, Conditions: len(w.MatchConditions)},
+			out = append(out, newHook(Hook{Kind: Validating, Config: o.Name, Name: w.Name, Rules: w.Rules}.with(w.MatchConditions),
 				w.ClientConfig, w.FailurePolicy, w.TimeoutSeconds, w.NamespaceSelector, w.ObjectSelector))
 		}
 	case *admissionv1.MutatingWebhookConfiguration:
 		for _, w := range o.Webhooks {
-			out = append(out, newHook(Hook{Kind: Mutating, Config: o.Name, Name: w.Name, Rules: w.Rules, Conditions: len(w.MatchConditions)},
+			out = append(out, newHook(Hook{Kind: Mutating, Config: o.Name, Name: w.Name, Rules: w.Rules}.with(w.MatchConditions),
 				w.ClientConfig, w.FailurePolicy, w.TimeoutSeconds, w.NamespaceSelector, w.ObjectSelector))
 		}
 	}
 	for i := range out {
 		out[i].Owner, out[i].Certificate = edit.OwnerOf(o), o.GetAnnotations()["cert-manager.io/inject-ca-from"]
+		out[i].CAManager = caManagerOf(o)
 	}
 	return out
 }
+
+func (h Hook) with(conditions []admissionv1.MatchCondition) Hook {
+	for _, c := range conditions {
+		if c.Name == edit.ControlPlaneExemption {
+			h.ExemptsControlPlane = true
+		} else {
+			h.Conditions++
+		}
+	}
+	return h
+}
+
+// caManagerOf returns the field manager that last wrote a caBundle of an object, or "".
+func caManagerOf(o objects.Object) (manager string) {
+	var latest time.Time
+	for _, e := range o.GetManagedFields() {
+		ownsBundle := e.FieldsV1 != nil && bytes.Contains(e.FieldsV1.GetRawBytes(), []byte(`"f:caBundle"`))
+		if ownsBundle && e.Time != nil && !e.Time.Time.Before(latest) {
+			manager, latest = e.Manager, e.Time.Time
+		}
+	}
+	return manager
+}
+
+// exempted are the writes that only the control plane makes, and that [edit.ExemptControlPlane] lets pass.
+var exempted = []string{"leases", "nodes/status", "pods/status", "pods/binding"}
 
 // newHook fills in what the API server takes for what is not said; a live one
 // says everything.
@@ -154,6 +187,9 @@ func selector(s *metav1.LabelSelector) labels.Selector {
 // Takes reports whether a write of objects of a resource, "pods" or
 // "pods/binding", is sent to the webhook as far as its rules go.
 func (h Hook) Takes(group, resource string, ops ...admissionv1.OperationType) bool {
+	if h.ExemptsControlPlane && slices.Contains(exempted, resource) {
+		return false
+	}
 	for _, r := range h.Rules {
 		if has(r.APIGroups, group) && takesResource(r.Resources, resource) && takesOperation(r.Operations, ops) && takesScope(r.Scope, resource) {
 			return true

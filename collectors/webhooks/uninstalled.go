@@ -21,12 +21,12 @@ var workloadLists = []struct{ api, resource string }{
 	{"/api/v1", "pods"},
 }
 
-// Uninstalled lists the Services of admission webhooks that are gone for good, as namespace/name. The namespace of such
+// Uninstalled lists the Services of admission webhooks and APIServices that are gone for good, as namespace/name. The namespace of such
 // a Service does not exist, or has no workload that could be the backend.
 var Uninstalled = &collectors.Fact[[]string]{
 	ID:      "webhooks.uninstalled",
-	Doc:     "the missing Services of admission webhooks whose namespace is gone or has no workload",
-	Needs:   []collectors.Any{Configured, Backends, Reach, cluster.HowReached},
+	Doc:     "the missing Services of admission webhooks and APIServices whose namespace is gone or has no workload",
+	Needs:   []collectors.Any{Configured, Extensions, Backends, Reach, cluster.HowReached},
 	Partial: true,
 	Targets: collectors.Single(All),
 	Ask: func(s *collectors.Snapshot, _ collectors.Target) (requests []collectors.Request) {
@@ -38,24 +38,28 @@ var Uninstalled = &collectors.Fact[[]string]{
 		return requests
 	},
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[[]string] {
-		searched := searchedNamespaces(s)
-		mayBeInUse := map[string]bool{}
+		searched, missing := searchedNamespaces(s), missingServices(s)
+		mayBeInUse := map[string]bool{} // by the ID of a Service
 		return collectors.Folder[[]string]{
 			Add: func(_ int, o objects.Object) {
-				if o.GetDeletionTimestamp() == nil {
-					mayBeInUse[strings.Clone(o.GetNamespace())] = true
+				for _, service := range missing {
+					if service.mayBeServedBy(o) {
+						mayBeInUse[service.ID()] = true
+					}
 				}
 			},
 			Done: func(answers []collectors.Answered) (ids []string, _ error) {
+				unread := map[string]bool{}
 				for i, answer := range answers {
 					if answer.Gap != nil || answer.Partial {
-						mayBeInUse[searched[i/len(workloadLists)]] = true
+						unread[searched[i/len(workloadLists)]] = true
 					}
 				}
-				for _, missing := range missingServices(s) {
-					isEmpty := slices.Contains(searched, missing.Namespace) && !mayBeInUse[missing.Namespace]
-					if (isEmpty || !missing.hasNamespace) && !slices.Contains(ids, missing.ID()) {
-						ids = append(ids, missing.ID())
+				for _, service := range missing {
+					wasSearched := slices.Contains(searched, service.Namespace) && !unread[service.Namespace]
+					isGone := service.lacksNamespace || (wasSearched && !mayBeInUse[service.ID()])
+					if isGone && !slices.Contains(ids, service.ID()) {
+						ids = append(ids, service.ID())
 					}
 				}
 				return ids, nil
@@ -64,10 +68,26 @@ var Uninstalled = &collectors.Fact[[]string]{
 	},
 }
 
-// A missingService is the Service of an admission webhook that does not exist.
+// A missingService is the Service of an admission webhook or an APIService that does not exist.
 type missingService struct {
 	Service
-	hasNamespace bool
+	lacksNamespace bool // it is known to be gone, or is being deleted
+}
+
+// commonWords do not tell one add-on from another.
+var commonWords = []string{"admission", "api", "controller", "k8s", "kube", "manager", "server", "service", "svc", "webhook", "webhooks"}
+
+// mayBeServedBy reports whether a workload or pod could be the Service's backend. In a namespace that many add-ons share,
+// their names must have a word in common, unless the Service's name has only common words.
+func (s missingService) mayBeServedBy(o objects.Object) bool {
+	if o.GetNamespace() != s.Namespace || o.GetDeletionTimestamp() != nil {
+		return false
+	}
+	words := slices.DeleteFunc(strings.Split(s.Name, "-"), func(word string) bool { return slices.Contains(commonWords, word) })
+	if s.Namespace != "kube-system" || len(words) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(o.GetName(), word) })
 }
 
 // missingServices returns none for files or a partial list of namespaces, because nobody knows what they leave out.
@@ -77,13 +97,23 @@ func missingServices(s *collectors.Snapshot) (missing []missingService) {
 	hooks, _ := Configured.One(s)
 	backends, backendsGap := Backends.One(s)
 	reach, reachGap := Reach.One(s)
-	if access.Server == "" || backendsGap != nil || reachGap != nil || reach.All == 0 || reach.isPartial {
+	hasAllNamespaces := reachGap == nil && reach.All > 0 && !reach.isPartial
+	if access.Server == "" || backendsGap != nil || (len(hooks) > 0 && !hasAllNamespaces) {
 		return nil
 	}
+	isMissing := func(service Service) bool {
+		backend := backends[service.ID()]
+		return service.Name != "" && !backend.Exists && !backend.hasNamesake
+	}
 	for i, hook := range hooks {
-		backend := backends[hook.Service.ID()]
-		if hook.Service.Name != "" && !backend.Exists && !backend.hasNamesake {
-			missing = append(missing, missingService{hook.Service, reach.Of[i].hasServiceNamespace})
+		if isMissing(hook.Service) {
+			missing = append(missing, missingService{hook.Service, !reach.Of[i].hasServiceNamespace})
+		}
+	}
+	extensions, _ := Extensions.One(s)
+	for _, extension := range extensions {
+		if isMissing(extension.Service) {
+			missing = append(missing, missingService{Service: extension.Service})
 		}
 	}
 	return missing
@@ -91,7 +121,7 @@ func missingServices(s *collectors.Snapshot) (missing []missingService) {
 
 func searchedNamespaces(s *collectors.Snapshot) (namespaces []string) {
 	for _, missing := range missingServices(s) {
-		if missing.hasNamespace && !slices.Contains(namespaces, missing.Namespace) {
+		if !missing.lacksNamespace && !slices.Contains(namespaces, missing.Namespace) {
 			namespaces = append(namespaces, missing.Namespace)
 		}
 	}

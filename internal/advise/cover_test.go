@@ -90,7 +90,7 @@ func TestOneRepairCoversTheWebhooksOfOneBackend(t *testing.T) {
 		mutating   = "object mutatingwebhookconfiguration/mutate "
 		validating = "object validatingwebhookconfiguration/validate "
 		ignore     = "--set 'webhooks[name=gate.example.com].failurePolicy=Ignore'"
-		deletions  = mutating + "--delete; " + validating + "--delete"
+		deletions  = validating + "--delete; " + mutating + "--delete"
 		bypasses   = mutating + ignore + "; " + validating + ignore
 	)
 	for _, tt := range []struct {
@@ -102,7 +102,7 @@ func TestOneRepairCoversTheWebhooksOfOneBackend(t *testing.T) {
 		{"the namespace has a workload", "gate", inUse, oneService, []string{bypasses}},
 		{"the workloads cannot be listed", "gate", namespace, oneService, []string{bypasses}},
 		{"the namespace may be misspelt", "gate", "", oneService + namesake, []string{bypasses}},
-		{"two backends", "other", "", twoServices, []string{mutating + "--delete", validating + "--delete"}},
+		{"two backends of one uninstall", "other", "", twoServices, []string{deletions}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			text := admission + "mutatingwebhookconfigurations --\n" + configuration("mutate", "gate") +

@@ -17,6 +17,7 @@ func (Judge) askOwners(r Result) Result {
 	}
 	if r.Operators != nil {
 		r.Findings, r.Controllers = owner.Follow(r.Snapshot, r.Findings, r.Diagnosis.Problems, *r.Operators)
+		r.Findings = owner.ExplainQueue(r.Findings, r.Operators.Queued)
 	}
 	return r
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/model/operator"
 )
 
@@ -21,7 +23,8 @@ func (s Spec) examineOperators(ctx context.Context, r Result) Result {
 		return Result{}
 	}
 	leads := s.judge().OperatorLeads(r)
-	if len(leads) == 0 {
+	namespaces := owner.QueuedNamespaces(r.Snapshot)
+	if len(leads)+len(namespaces) == 0 {
 		return Result{}
 	}
 	var facts []collectors.Any
@@ -30,13 +33,23 @@ func (s Spec) examineOperators(ctx context.Context, r Result) Result {
 		byLead[lead.ID()] = operator.Fact(lead)
 		facts = append(facts, byLead[lead.ID()])
 	}
-	src, opts := s.open(followUpTag, redactingLogs(s.Source))
+	var queues []*collectors.Fact[[]operator.Queued]
+	for _, namespace := range namespaces {
+		queue := operator.QueueFact(namespace)
+		queues = append(queues, queue)
+		facts = append(facts, queue)
+	}
+	src, opts := s.open(followUpTag, reducingWorkloads(redactingLogs(s.Source)))
 	snap := collectors.Collect(ctx, src, s.Started, 0, opts, facts...).Snapshot
 	found := operator.Examined{ByLead: map[string]operator.Examination{}}
 	for id, fact := range byLead {
 		if x, gap := fact.One(snap); gap == nil {
 			found.ByLead[id] = x
 		}
+	}
+	for _, queue := range queues {
+		queued, _ := queue.One(snap)
+		found.Queued = append(found.Queued, queued...)
 	}
 	return Result{Held: judge.Held{Operators: &found}}
 }
@@ -56,6 +69,24 @@ func redactingLogs(src collectors.Source) collectors.Source {
 			return nil, collectors.AsGap(err, collectors.Unreachable)
 		}
 		reply.Body = io.NopCloser(strings.NewReader(redact.Quote(string(body))))
+		return reply, nil
+	})
+}
+
+// reducingWorkloads keeps the pod templates in a job queue's Workloads out of a capture.
+func reducingWorkloads(src collectors.Source) collectors.Source {
+	const most = 16 << 20
+	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+		reply, err := src.Fetch(ctx, r)
+		if err != nil || !operator.IsQueueRequest(r.URL) {
+			return reply, err
+		}
+		body, err := io.ReadAll(io.LimitReader(reply.Body, most))
+		reply.Body.Close()
+		if err != nil {
+			return nil, collectors.AsGap(err, collectors.Unreachable)
+		}
+		reply.Body = io.NopCloser(bytes.NewReader(operator.ReduceWorkloads(body)))
 		return reply, nil
 	})
 }

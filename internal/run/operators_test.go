@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/leases"
+	"github.com/ktriage/ktriage/checks/pods"
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
@@ -129,12 +130,20 @@ func evaluateOperator(t *testing.T, script string) Result {
 	})
 }
 
+func commandOf(r checks.Remedy) string {
+	if r.Action == nil {
+		return r.Command
+	}
+	return strings.Join(r.Action.Args(), " ")
+}
+
 func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 	const (
-		scaleUp = "kubectl -n db scale deployment op --replicas=1"
-		restart = "kubectl -n db delete pod " + operatorPod
-		readLog = "kubectl -n db logs " + operatorPod + " -c manager --tail=50"
-		lostCRD = `E0102 03:03:00.000000       1 reflector.go:158] Failed to watch *v1.Backup: failed to list *v1.Backup: ` +
+		scaleUp  = "fix object deployment/op -n db --set spec.replicas=1"
+		setLimit = "fix object deployment/op -n db --set spec.template.spec.containers[name=manager].resources.limits."
+		restart  = "fix restart-workload deployment/op -n db"
+		readLog  = "kubectl -n db logs " + operatorPod + " -c manager --tail=50"
+		lostCRD  = `E0102 03:03:00.000000       1 reflector.go:158] Failed to watch *v1.Backup: failed to list *v1.Backup: ` +
 			`the server could not find the requested resource (get backups.db.example.com)`
 		noCRD = `E0102 03:03:00.000000       1 kind.go:71] "if kind is a CRD, it should be installed before calling Start" ` +
 			`err="no matches for kind \"Backup\" in version \"db.example.com/v1\""`
@@ -152,9 +161,9 @@ func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 		{"scaled to zero after it released its Lease", operatorLease("", time.Hour, 2*time.Minute) + operatorWorkload(0, ""),
 			"is scaled to 0 replicas, and nothing renews Lease db/op-lock", scaleUp, diagnose.Likely},
 		{"OOM-killed", expired + oomKilled, "was OOM-killed 30s ago at the 128 MiB memory limit of container manager, so nothing renews",
-			"kubectl -n db set resources deployment op -c manager --limits=memory=256Mi", diagnose.Confirmed},
+			setLimit + "memory=256Mi", diagnose.Confirmed},
 		{"throttled", expired + running + operatorThrottled, "has been throttled by the 50m CPU limit of container manager in 90% of its CPU periods",
-			"kubectl -n db set resources deployment op -c manager --limits=cpu=500m", diagnose.Likely},
+			setLimit + "cpu=500m", diagnose.Likely},
 		{"hung", expired + running + operatorLog(1, "I0102 03:00:00.000000       1 main.go:1] reconciled"),
 			"is Ready but appears to hang", restart, diagnose.Likely},
 		{"its log is forbidden", expired + running + "-- get " + operatorLogURL + " --\ngap: forbidden: not allowed\n",
@@ -187,7 +196,7 @@ func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 			if want := "Deployment db/op " + tt.cause; !strings.HasPrefix(p.Root.Summary, want) {
 				t.Errorf("got %q, want it to start with %q", p.Root.Summary, want)
 			}
-			if len(p.Root.Remedies) == 0 || p.Root.Remedies[0].Command != tt.command {
+			if len(p.Root.Remedies) == 0 || commandOf(p.Root.Remedies[0]) != tt.command {
 				t.Errorf("got remedies %+v, want %q first", p.Root.Remedies, tt.command)
 			}
 			if p.Confidence != tt.confidence || len(p.Candidates) > 0 {
@@ -271,11 +280,11 @@ func TestTheRepairOfAGuessedWorkloadHasConditions(t *testing.T) {
 	}
 }
 
-func TestAWebhookThatRejectsItsOwnPodsIsBypassedFirst(t *testing.T) {
+func TestAWebhookThatRejectsItsOwnPodsIsNarrowedFirst(t *testing.T) {
 	steps := evaluateOperator(t, operatorWebhook("pods")+operatorWorkload(0, "")).Diagnosis.Problems[0].Root.Remedies
 	repairs := slices.DeleteFunc(slices.Clone(steps), func(r checks.Remedy) bool { return r.Risk == checks.ReadOnly })
-	if len(repairs) < 2 || !strings.Contains(repairs[0].Title, "failurePolicy=Ignore") || !strings.Contains(repairs[1].Command, " scale ") || !repairs[1].Then {
-		t.Errorf("got %+v, want the bypass and then the scale-up", repairs)
+	if len(repairs) < 2 || !strings.Contains(commandOf(repairs[0]), `NotIn, values: ["db"]`) || !strings.HasSuffix(commandOf(repairs[1]), "replicas=1") || !repairs[1].Then {
+		t.Errorf("got %+v, want the exemption and then the scale-up", repairs)
 	}
 }
 
@@ -289,5 +298,41 @@ func TestAnOperatorsLogIsRedactedBeforeItIsCaptured(t *testing.T) {
 	}
 	if body, _ := io.ReadAll(reply.Body); strings.Contains(string(body), secret) || !strings.Contains(string(body), "cannot connect") {
 		t.Errorf("got %q, want the line without its password", body)
+	}
+}
+
+func TestAllThatOneWorkloadBreaksIsOneProblem(t *testing.T) {
+	script := operatorWebhook("configmaps") + strings.TrimPrefix(operatorAPIService, operatorService) +
+		operatorLease(operatorPod+"_1", time.Hour, 2*time.Minute) + operatorWorkload(1, fmt.Sprintf(podExits, 137, "OOMKilled"))
+	problems := evaluateOperator(t, script).Diagnosis.Problems
+	if len(problems) != 1 || len(problems[0].Symptoms) != 2 {
+		t.Fatalf("got %+v, want one problem with two symptoms", problems)
+	}
+}
+
+func TestWorkThatAQueueCannotAdmitIsAWarning(t *testing.T) {
+	const script = `-- get kube:/version --
+{"major": "1", "minor": "34", "gitVersion": "v1.34.3"}
+-- list kube:/api/v1/pods?fieldSelector=status.phase%%3DPending --
+metadata: {name: train, namespace: db, creationTimestamp: "2026-01-02T02:00:00Z"}
+spec: {schedulingGates: [{name: kueue.x-k8s.io/admission}]}
+status: {phase: Pending}
+-- get kube:/apis/kueue.x-k8s.io/v1beta2/namespaces/db/workloads?limit=100 --
+{"items": [{"metadata": {"name": "pod-train", "namespace": "db"}, "status": {"conditions": [
+  {"type": "QuotaReserved", "status": "False", "reason": %q, "message": %q, "lastTransitionTime": %q}]}}]}
+`
+	for _, tt := range []struct {
+		reason, message, since string
+		want                   checks.Status
+	}{
+		{"Inadmissible", "LocalQueue batch doesn't exist", "2026-01-02T02:00:00Z", checks.Warning},
+		{"Inadmissible", "LocalQueue batch doesn't exist", "2026-01-02T03:04:00Z", checks.Info},
+		{"Pending", "insufficient unused quota for cpu", "2026-01-02T02:00:00Z", checks.Info},
+	} {
+		source := capture.NewScript(operatorNow, 0, txtar.Parse(fmt.Appendf(nil, script, tt.reason, tt.message, tt.since)))
+		f := evaluateTwice(t, Spec{Source: source, Started: operatorNow, Timeout: time.Minute, Checks: []*checks.Check{pods.Gated}}).Findings[0]
+		if f.Status != tt.want || !strings.Contains(f.Summary, tt.message) {
+			t.Errorf("%s since %s: got %s %q, want %s with the condition's message", tt.reason, tt.since, f.Status, f.Summary, tt.want)
+		}
 	}
 }

@@ -37,6 +37,6 @@ func throttle(r *load.Resource, c load.Client, verbs []string) (_ checks.Remedy,
 		Title: fmt.Sprintf("throttle %s requests for %s by %s as a stopgap; this only limits how many run at once",
 			phrase.And(verbs), r.Name, c.User),
 		Action: &edit.Throttle{User: c.User, Verbs: verbs, Resource: r.Name},
-		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
+		Risk:   checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: "that client's speed, because these requests queue or get 429"},
 	}, whyNot
 }

@@ -3,31 +3,35 @@ package finalizer
 
 import (
 	"slices"
-	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// Repairs returns those of an object that the finalizers hold. Kubernetes' own finalizers protect volumes that are
-// in use and the order of deletion, so their removal is never suggested.
-func Repairs(finalizers ...string) []checks.Remedy {
+// Repairs returns those of the objects of a namespace that the finalizers hold. Without a namespace, the removal has no command.
+// Kubernetes' own finalizers protect volumes that are in use and the order of deletion, so their removal is never suggested.
+func Repairs(namespace string, finalizers ...string) []checks.Remedy {
 	names := checks.List(finalizers, 3)
-	if slices.ContainsFunc(finalizers, builtIn) {
+	if slices.ContainsFunc(finalizers, edit.IsBuiltInFinalizer) {
 		return []checks.Remedy{{Title: "unblock what the finalizer " + names + " waits for, such as a pod that uses the volume", Risk: checks.Disruptive}}
+	}
+	removal := checks.Remedy{
+		Title:  "remove the finalizer " + names + " from the deleted objects",
+		If:     "that controller was uninstalled",
+		Risk:   checks.Dangerous,
+		Effect: effect.Unrelated,
+		Cost:   effect.Cost{GivesUp: "those objects for good, and that controller's cleanup of what they created, such as cloud resources"},
+	}
+	isInvalid := func(name string) bool { return len(validation.IsQualifiedName(name)) > 0 }
+	if namespace != "" && len(finalizers) > 0 && !slices.ContainsFunc(finalizers, isInvalid) {
+		removal.Title += " in namespace " + namespace
+		removal.Action = &edit.Finalizers{Namespace: namespace, Names: finalizers}
 	}
 	return []checks.Remedy{
 		{Title: "get the controller that owns the finalizer " + names + " running again", If: "that controller is still installed", Risk: checks.Disruptive},
-		{
-			Title: "clean up what that controller managed outside the cluster, and remove the finalizer",
-			Risk:  checks.Dangerous,
-			If:    "that controller was uninstalled", Effect: effect.Unrelated,
-		},
+		removal,
 	}
-}
-
-// builtIn reports whether a finalizer is one of Kubernetes' own, which have no domain or a reserved one.
-func builtIn(finalizer string) bool {
-	domain, _, qualified := strings.Cut(finalizer, "/")
-	return !qualified && !strings.Contains(domain, ".") || strings.HasSuffix("."+domain, ".kubernetes.io") || strings.HasSuffix("."+domain, ".k8s.io")
 }

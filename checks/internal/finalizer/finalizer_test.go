@@ -19,7 +19,7 @@ func TestRemovalIsSuggestedOnlyForOthersFinalizers(t *testing.T) {
 		{[]string{"service.kubernetes.io/load-balancer-cleanup"}, false},
 		{[]string{"example.com/cleanup", "kubernetes.io/pvc-protection"}, false},
 	} {
-		got := Repairs(tt.finalizers...)
+		got := Repairs("shop", tt.finalizers...)
 		if removal := slices.ContainsFunc(got, func(r checks.Remedy) bool { return r.Risk == checks.Dangerous }); len(got) == 0 || removal != tt.removal {
 			t.Errorf("%v: got %+v, want removal %t", tt.finalizers, got, tt.removal)
 		}

@@ -19,6 +19,9 @@ func withRemedies(r judge.Result) judge.Result {
 	r.Findings = slices.Clone(r.Findings)
 	for i := range r.Findings {
 		addBottleneckRemedies(&r.Findings[i])
+		for _, namespace := range r.Findings[i].Values(owner.InadmissibleIn) {
+			setRemedies(&r.Findings[i], repair.OfQueue(namespace))
+		}
 	}
 	r.Drifts = withReverts(r)
 	for i := range r.Findings {
@@ -103,12 +106,11 @@ func addControllerRemedies(f *checks.Finding, controller owner.Controller) {
 // The webhook keeps its own, because it may have to be bypassed.
 func withBackendRemedies(webhook checks.Finding, repairs, looks []checks.Remedy) []checks.Remedy {
 	own := slices.Clone(webhook.Remedies)
-	afterBypass := slices.IndexFunc(own, func(r checks.Remedy) bool { return r.Then })
-	if webhook.Has(condition.BlocksOwnBackend) && afterBypass >= 0 {
-		if len(repairs) > 0 { // the API server would reject the new pods until the webhook is bypassed
-			first := repairs[0]
-			first.Then = true
-			own = slices.Insert(own, afterBypass, first)
+	afterNarrowing := slices.IndexFunc(own, func(r checks.Remedy) bool { return r.Then && r.Action == nil })
+	if webhook.Has(condition.BlocksOwnBackend) && afterNarrowing >= 0 {
+		if len(repairs) > 0 { // the backend gets no new pods until the webhook is narrowed
+			own[afterNarrowing] = repairs[0]
+			own[afterNarrowing].Then = true
 		}
 		return slices.Concat(looks, own)
 	}

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/operator"
@@ -37,6 +40,9 @@ func (x controller) repairs() []checks.Remedy {
 	case owner.ScaledToZero:
 		return x.scaleUp()
 	case owner.PodsRejected:
+		if x.IsDeadlocked { // its ReplicaSet may back off for over 15 minutes
+			return x.replacePods("restart "+x.Workload.String()+", so that it creates its pods at once", effect.Harmless)
+		}
 		return withoutCommand("remove what the quoted error names as the reason for rejecting the pods")
 	case owner.CannotStart:
 		correct := withoutCommand("correct the image, or create the object that the quoted error names")
@@ -56,6 +62,8 @@ func (x controller) repairs() []checks.Remedy {
 		return x.raiseCPU()
 	case owner.Hangs:
 		return x.restart()
+	case owner.RejectsKubelets:
+		return x.acceptKubelets()
 	}
 	return nil
 }
@@ -84,43 +92,70 @@ func withoutCommand(title string) []checks.Remedy {
 }
 
 // edit completes a change of the workload. A pod without a workload has to be recreated from its own manifest.
-func (x controller) edit(r checks.Remedy) []checks.Remedy {
+func (x controller) edit(r checks.Remedy, changes ...edit.Change) []checks.Remedy {
 	r.Risk = checks.Disruptive
-	if x.Workload.Kind == c.RefPod {
-		r.Command = ""
+	w := x.Workload
+	if w.Kind == c.RefPod || len(changes) == 0 {
 		r.Cost = effect.Cost{}
+		return []checks.Remedy{r}
 	}
-	if note := x.Workload.Owner.Note(); note != "" && !strings.ContainsAny(note, "{}") {
-		r.Title += "; " + note
-	}
+	r.Action = &edit.Object{Resource: x.kind(), Namespace: w.Namespace, Name: w.Name, Owner: w.Owner, Changes: changes}
+	r.Cost.Undo = effect.Journal
 	return []checks.Remedy{r}
 }
 
+// editContainer is edit for a field of the examined container. It has no command if the pod template lacks that container.
+func (x controller) editContainer(r checks.Remedy, op edit.Op, field, value string) []checks.Remedy {
+	k := x.Pod.Container
+	if k.IsInit || x.Workload.IsInjected(k.Name) || len(validation.IsDNS1123Label(k.Name)) > 0 {
+		return x.edit(r)
+	}
+	r.Cost.Restarts = "its pods"
+	return x.edit(r, edit.Change{Op: op, Name: "spec.template.spec.containers[name=" + k.Name + "]." + field, Value: value})
+}
+
 func (x controller) scaleUp() []checks.Remedy {
-	return x.edit(checks.Remedy{
-		Title: "scale " + x.Workload.String() + " up", Unless: "it was stopped on purpose",
-		Command: x.kubectl("scale %s %s --replicas=1", x.kind(), x.Workload.Name),
-		Cost:    effect.Cost{Confined: true, Undo: "scale it to 0 again"},
-	})
+	r := checks.Remedy{
+		Title:  "scale " + x.Workload.String() + " up to 1 replica",
+		Unless: "it was stopped on purpose",
+		Cost:   effect.Cost{Confined: true},
+	}
+	return x.edit(r, edit.Change{Op: edit.Set, Name: "spec.replicas", Value: "1"})
 }
 
 func (x controller) rollBack() []checks.Remedy {
 	if !x.Workload.HasEarlierRevision {
 		return nil
 	}
-	return x.edit(checks.Remedy{
+	r := checks.Remedy{
 		Title: "roll " + x.Workload.String() + " back",
 		If: "the failure began with its last rollout, " +
 			"and the earlier release can use the present CRDs and data",
-		Command: x.kubectl("rollout undo %s %s", x.kind(), x.Workload.Name),
-		Cost:    effect.Cost{Undo: "run the command again", Restarts: "its pods"},
-	})
+		Cost: effect.Cost{Restarts: "its pods", GivesUp: "every change of that rollout"},
+	}
+	return x.edit(r, edit.Change{Op: edit.RollBack})
+}
+
+// acceptKubelets repairs metrics-server on a cluster whose kubelets sign their own certificates, as kubeadm's do by default.
+// Source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/#kubelet-serving-certs.
+func (x controller) acceptKubelets() []checks.Remedy {
+	insecure := checks.Remedy{
+		Title: "add --kubelet-insecure-tls to " + x.Workload.String(),
+		If:    "the network between the nodes is trusted",
+		Cost:  effect.Cost{GivesUp: "the verification of kubelets, so whoever can intercept a scrape gets this ServiceAccount's token"},
+	}
+	signed := checks.Remedy{
+		Title: "set serverTLSBootstrap: true for each kubelet, restart it, and approve its CertificateSigningRequest",
+		If:    "you can approve those requests again at each renewal",
+		Risk:  checks.Disruptive,
+	}
+	return append(x.editContainer(insecure, edit.Append, "args", "--kubelet-insecure-tls"), signed)
 }
 
 func (x controller) raiseMemory() []checks.Remedy {
 	const mebibyte = 1 << 20
 	now := (x.Pod.Container.MemoryBytes + mebibyte - 1) / mebibyte
-	return x.raiseLimit("memory", "memory", fmt.Sprintf("%dMi", now), fmt.Sprintf("%dMi", max(2*now, 128)))
+	return x.raiseLimit("memory", "memory", fmt.Sprintf("%dMi", now), fmt.Sprintf("%dMi", max(2*now, 256)))
 }
 
 func (x controller) raiseCPU() []checks.Remedy {
@@ -131,25 +166,22 @@ func (x controller) raiseCPU() []checks.Remedy {
 // raiseLimit leaves the request alone.
 // The new limit is a first guess, since a container at its limit does not show what it needs.
 func (x controller) raiseLimit(name, resource, from, to string) []checks.Remedy {
-	k := x.Pod.Container
-	r := checks.Remedy{
-		Title: fmt.Sprintf("raise the %s limit of container %s from %s, for example to %s", name, k.Name, from, to),
-		Cost:  effect.Cost{Undo: effect.Undo("set the limit to " + from + " again"), Restarts: "its pods"},
-	}
-	if !k.IsInit && !x.Workload.IsInjected(k.Name) {
-		limit := resource + "=" + to
-		r.Command = x.kubectl("set resources %s %s -c %s --limits=%s", x.kind(), x.Workload.Name, k.Name, limit)
-	}
-	return x.edit(r)
+	title := fmt.Sprintf("raise the %s limit of container %s from %s to %s", name, x.Pod.Container.Name, from, to)
+	return x.editContainer(checks.Remedy{Title: title}, edit.Set, "resources.limits."+resource, to)
 }
 
 func (x controller) restart() []checks.Remedy {
-	r := checks.Remedy{Title: "restart the holder, pod " + x.Pod.Name, Risk: checks.Disruptive}
-	if x.Workload.Kind != c.RefPod { // nothing would recreate it
-		r.Command = x.kubectl("delete pod %s", x.Pod.Name)
-		r.Cost = effect.Cost{Confined: true, Undo: effect.Needless, GivesUp: "the pod's log"}
+	cost := effect.Cost{Confined: true, Undo: effect.Needless, GivesUp: "the log of pod " + x.Pod.Name}
+	return x.replacePods("restart "+x.Workload.String(), cost)
+}
+
+// replacePods has no command for a pod without a workload, because nothing would recreate it.
+func (x controller) replacePods(title string, cost effect.Cost) []checks.Remedy {
+	if x.Workload.Kind == c.RefPod {
+		return withoutCommand(title)
 	}
-	return []checks.Remedy{r}
+	action := &edit.Rollout{Resource: x.kind(), Namespace: x.Workload.Namespace, Name: x.Workload.Name}
+	return []checks.Remedy{{Title: title, Action: action, Risk: checks.Disruptive, Cost: cost}}
 }
 
 // restoreAccess never has a command that grants a permission.

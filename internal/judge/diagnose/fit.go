@@ -51,6 +51,8 @@ func (t *topology) test(e edge) Misfit {
 		return e.misfit
 	case overlap(GivesReason, e.cause.Values(GivesReason), e.effect.Values(HasReason)):
 		return fits // it was found in the log of the failing program, as the latest of many errors
+	case e.cause.sharesFaultyAddOn(e.effect):
+		return fits
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace
 	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e), t.endedBefore(e), passesProbeAgain(e), outlastsCount(e):

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/assess"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -98,6 +99,9 @@ func (s *solver) join(roots []*observation) (kept []*observation) {
 			if isEarlierEpisode && slices.Contains(roots, root) {
 				causes = append(causes, newEdge(root, o, duplicate, 0, "this instance had the same delay during an earlier episode"))
 			}
+			if slices.Contains(kept, root) && !siblings(root, o) && o.sharesFaultyAddOn(other) {
+				causes = append(causes, newEdge(other, o, duplicate, 0, "the same fault of an add-on causes both"))
+			}
 			isBetterRoot := o.class() != trait.Specific && other.State == c.Present && slices.Contains(kept, root)
 			if !isBetterRoot || siblings(root, o) {
 				continue
@@ -111,6 +115,11 @@ func (s *solver) join(roots []*observation) (kept []*observation) {
 		}
 	}
 	return kept
+}
+
+// sharesFaultyAddOn reports whether the present fault of one add-on explains two observations.
+func (o *observation) sharesFaultyAddOn(other *observation) bool {
+	return !o.Ended() && !other.Ended() && overlap(addon.Faulty, o.Values(addon.Faulty), other.Values(addon.Faulty))
 }
 
 // errorsOfOwner returns the last error of the program that is responsible for a failure, if that was found.

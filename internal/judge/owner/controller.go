@@ -1,8 +1,11 @@
 package owner
 
 import (
+	"slices"
+
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/operator"
 )
 
@@ -16,6 +19,8 @@ type Controller struct {
 	Denial operator.Denial
 	// IsGuess says that only a name ties the workload to the finding.
 	IsGuess bool
+	// IsDeadlocked says that its own webhook rejects its pods.
+	IsDeadlocked bool
 }
 
 // A Role says how a controller bears on a finding.
@@ -51,29 +56,34 @@ const (
 	LacksAPI               // it needs an API that the cluster does not serve
 	Exits                  // a container exits
 	Throttled              // a container is at its CPU limit
-	Hangs                  // the holder of the Lease runs, and does not renew it
+	Hangs                  // a pod runs, and neither renews its Lease nor answers
+	RejectsKubelets        // it cannot verify the kubelets' serving certificates
 )
 
 // as returns the controller in a role, with a fault that may be zero.
 func (x examined) as(role Role, f fault) Controller {
 	return Controller{
-		Examination: x.Examination,
-		Finding:     diagnose.Hop{Check: x.finding.Check, Target: x.finding.Target},
-		Role:        role,
-		Defect:      f.defect,
-		Denial:      f.denial,
-		IsGuess:     x.isGuess(),
+		Examination:  x.Examination,
+		Finding:      diagnose.Hop{Check: x.finding.Check, Target: x.finding.Target},
+		Role:         role,
+		Defect:       f.defect,
+		Denial:       f.denial,
+		IsGuess:      x.isGuess(),
+		IsDeadlocked: x.finding.Has(c.BlocksOwnBackend),
 	}
 }
 
-func (x examined) isGuess() bool { return x.Workload.Guessed || x.duty == finalizing }
+func (x examined) isGuess() bool {
+	isNamed := slices.Contains(x.finding.Values(addon.Deployment), x.Workload.Namespace+"/"+x.Workload.Name)
+	return (x.Workload.Guessed && !isNamed) || x.duty == finalizing || x.duty == ungating
+}
 
 // roleAsCause returns the role of a workload whose fault explains the finding.
 func (x examined) roleAsCause() Role {
 	switch {
 	case x.duty == finalizing:
 		return FinalizerOwner
-	case x.duty == serving && x.finding.Observation.Kind != c.APIServiceDown:
+	case x.duty == injecting, x.duty == serving && x.finding.Observation.Kind != c.APIServiceDown:
 		return FailingBackend
 	}
 	return Cause

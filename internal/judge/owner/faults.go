@@ -35,6 +35,8 @@ type examined struct {
 	operator.Examination
 	duty    duty
 	finding checks.Finding
+	// isSilent is set for a backend that does not complete a TLS handshake.
+	isSilent bool
 }
 
 // fault asks in turn whether the controller runs, what it has logged, and whether it is at a limit.
@@ -169,6 +171,8 @@ func (x examined) isStuck() (fault, bool) {
 	switch {
 	case p.State == operator.NotReady:
 		f = fault{cause: "runs but is not Ready", passing: true}
+	case x.duty == serving && x.isSilent:
+		return fault{cause: "is Ready but does not answer", defect: Hangs}, true
 	case x.duty != renewing:
 		return f, false
 	case p.IsHolder && e == nil:
@@ -187,10 +191,18 @@ func (x examined) isStuck() (fault, bool) {
 			f.cause = phrase.Explain(f.cause, e.Diagnosis)
 		}
 	}
+	if e != nil && e.Count > 1 && rejectsKubelet(*e) {
+		f.defect, f.certain, f.passing = RejectsKubelets, true, false
+	}
 	if p.IsHolder && x.finding.Has(c.OthersRenewed) {
 		f.defect = Hangs
 	}
 	return f, true
+}
+
+// rejectsKubelet reports whether metrics-server cannot verify a certificate that a kubelet has signed itself.
+func rejectsKubelet(e operator.Error) bool {
+	return e.Entry == "kubelet-scrape" && (e.Kind == c.CertNameMismatch || e.Kind == c.CertUntrusted)
 }
 
 func quoteOf(e *operator.Error) checks.Quote { return checks.Quote{Text: e.Text, Count: e.Count} }

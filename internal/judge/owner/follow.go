@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/operator"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -31,12 +35,15 @@ func Follow(
 			continue
 		}
 		f := &findings[t.finding]
-		x := examined{seen, t.duty, *f}
+		x := examined{Examination: seen, duty: t.duty, finding: *f, isSilent: isSilent(s, *f)}
 		switch cause, found := x.fault(); {
+		case found && x.isOnlyDeadlocked(cause):
+			controllers = append(controllers, x.as(FailingBackend, cause))
 		case found && x.explains(cause):
 			x.blame(f, cause)
 			adoptWorkload(findings, f, x.Workload.Ref)
 			controllers = append(controllers, x.as(x.roleAsCause(), cause))
+		case t.duty.isAwaited(): // the finding has its own reason
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
 			x.describe(f, cause)
 			controllers = append(controllers, x.as(Unexplained, fault{}))
@@ -49,13 +56,29 @@ func Follow(
 	return findings, controllers
 }
 
+// isOnlyDeadlocked reports whether the workload lacks its pods only because its own webhook rejects them.
+func (x examined) isOnlyDeadlocked(f fault) bool {
+	return x.finding.Observation.Kind == c.WebhookDeadlock && (f.defect == PodsRejected || f.passing)
+}
+
+// isSilent reports whether calls to a webhook time out, and so did ktriage's own TLS handshake with its pod.
+// That handshake takes a port-forward, so the network between the API server and the pod is not at fault.
+func isSilent(s *collectors.Snapshot, f checks.Finding) bool {
+	isDelayed := f.Has(c.TimedOut) || f.Observation.Kind == c.WebhookSkipped
+	answers, _ := webhooks.Shown.Answers(s)
+	return isDelayed && slices.ContainsFunc(answers, func(a collectors.Answer[certificates.Chain]) bool {
+		isBackend := strings.HasPrefix(a.Target.Name, "service/"+cmp.Or(f.Values(c.Service)...)+":")
+		return isBackend && a.Gap != nil && a.Gap.Reason == collectors.Timeout
+	})
+}
+
 // explains reports whether a fault accounts for the finding. Advice becomes a warning only for a fault that will not pass by itself.
 func (x examined) explains(f fault) bool {
 	isDown := x.Ready == 0 || x.Pod.State == operator.Crashing
 	switch {
 	case x.duty.holdsLease():
 		return f.kind != "" && x.Pod.IsHolder
-	case x.duty == acquiring, x.duty == finalizing:
+	case x.duty == acquiring, x.duty == finalizing, x.duty.isAwaited():
 		return !f.passing && (isDown || f.kind != "")
 	case x.finding.Observation.Kind == c.WebhookBackendMissing && !isDown:
 		return false // the Service is at fault
@@ -70,6 +93,9 @@ func (x examined) blame(f *checks.Finding, cause fault) {
 	says := c.Suggests
 	if cause.certain && !isGuess {
 		says = c.NamesCause
+	}
+	if !cause.passing || x.Ready == 0 {
+		f.Revise().With(addon.Faulty, w.Ref.String())
 	}
 	if x.duty == finalizing { // the deletion remains the subject, as the controller may be another
 		f.Revise().Note(checks.NoteReason, "the finalizer's name points to %s, which %s", w.Ref, cause.cause).Quote(x.attributed(cause.quote))
@@ -115,6 +141,12 @@ func (x examined) consequence() string {
 	switch kind := x.finding.Observation.Kind; {
 	case x.duty.holdsLease():
 		return "its requests keep failing"
+	case x.duty == injecting:
+		return fmt.Sprintf("nothing updates the stale caBundle of %s", of)
+	case x.duty == provisioning:
+		return fmt.Sprintf("provisioner %s creates no volumes", cmp.Or(x.finding.Values(addon.Provisioner)...))
+	case x.duty == ungating:
+		return "nothing removes the scheduling gate " + cmp.Or(x.finding.Values(addon.Gate)...)
 	case x.duty != serving:
 		return fmt.Sprintf("nothing renews %s", of)
 	case kind == c.WebhookSlow:

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/operator"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
@@ -19,13 +20,19 @@ import (
 type duty int
 
 const (
-	serving    duty = iota // calls to its Service fail or are slow
-	renewing               // its Lease has expired
-	acquiring              // its Lease was released, and nobody has taken it; that alone is advice
-	starting               // it has just acquired its Lease; that alone is advice
-	finalizing             // a deletion waits for a finalizer that is named like its Lease
-	leading                // it keeps renewing its Lease; that alone is OK
+	serving      duty = iota // calls to its Service fail or are slow
+	renewing                 // its Lease has expired
+	acquiring                // its Lease was released, and nobody has taken it; that alone is advice
+	starting                 // it has just acquired its Lease; that alone is advice
+	finalizing               // a deletion waits for a finalizer that is named like its Lease
+	leading                  // it keeps renewing its Lease; that alone is OK
+	injecting                // a caBundle that it manages is stale
+	provisioning             // claims wait for it
+	ungating                 // pods wait for a scheduling gate that is named like its Lease
 )
+
+// isAwaited reports whether the finding is about another object, which waits for the controller.
+func (d duty) isAwaited() bool { return d == injecting || d == provisioning || d == ungating }
 
 func (d duty) holdsLease() bool { return d == starting || d == leading }
 
@@ -43,7 +50,7 @@ const maxLeads = 4
 const releasedWithin = time.Hour
 
 var (
-	ofService = []c.Kind{c.WebhookBackendMissing, c.WebhookFailing, c.WebhookSkipped, c.WebhookSlow, c.APIServiceDown, c.ConversionFailing}
+	ofService = []c.Kind{c.WebhookBackendMissing, c.WebhookFailing, c.WebhookSkipped, c.WebhookSlow, c.WebhookDeadlock, c.APIServiceDown, c.ConversionFailing}
 	ofLease   = []c.Kind{c.LeaseNotRenewed, c.LeaseHolderGone}
 )
 
@@ -119,7 +126,18 @@ func leadOfRoot(s *collectors.Snapshot, f checks.Finding) (duty, operator.Lead, 
 	held, _ := leases.Leases.One(s)
 	namesAnotherCause := trait.ClassOf(o.Blames) == trait.Specific && o.Blames != c.WebhookBackendMissing
 	switch {
-	case o.Logged, namesAnotherCause:
+	case o.Logged:
+	case len(f.Values(addon.Provisioner)) > 0:
+		lead, ok := leadOfProvisioner(s, f)
+		return provisioning, lead, ok
+	case o.Kind == c.WebhookCertInvalid:
+		lead, ok := leadOfDeployment(s, f)
+		return injecting, lead, ok
+	case namesAnotherCause:
+	case len(f.Values(addon.Gate)) > 0:
+		if l, ok := leaseOfDomain(held.Leases, f.Values(addon.Gate)); ok {
+			return ungating, leadOfLease(s, l, held.At), true
+		}
 	case slices.Contains(ofService, o.Kind):
 		lead, ok := leadOfService(s, f.Values(c.Service))
 		return serving, lead, ok
@@ -129,7 +147,7 @@ func leadOfRoot(s *collectors.Snapshot, f checks.Finding) (duty, operator.Lead, 
 			return renewing, leadOfLease(s, l, held.At), true
 		}
 	case o.Kind == c.FinalizerStuck:
-		if l, ok := leaseOfFinalizer(held.Leases, f.Values(c.Finalizer)); ok {
+		if l, ok := leaseOfDomain(held.Leases, f.Values(c.Finalizer)); ok {
 			return finalizing, leadOfLease(s, l, held.At), true
 		}
 	}
@@ -158,16 +176,19 @@ func leadOfLease(s *collectors.Snapshot, l leases.Lease, now time.Time) operator
 	return lead
 }
 
-// leaseOfFinalizer returns the only Lease that is named after the domain of a finalizer. For example, Kubebuilder gives the operator
-// with the finalizer db.example.com/cleanup a Lease such as 80807133.example.com.
-func leaseOfFinalizer(all []leases.Lease, finalizers []string) (leases.Lease, bool) {
-	for _, finalizer := range finalizers {
-		host, _, _ := strings.Cut(finalizer, "/")
+// leaseOfDomain returns the only Lease that is named after the domain of a finalizer or a scheduling gate. For example, Kubebuilder
+// gives the operator with the finalizer db.example.com/cleanup a Lease such as 80807133.example.com.
+func leaseOfDomain(all []leases.Lease, names []string) (leases.Lease, bool) {
+	for _, name := range names {
+		host, _, _ := strings.Cut(name, "/")
 		labels := strings.Split(host, ".")
 		if len(labels) < 2 {
 			continue
 		}
 		organization, domain := labels[len(labels)-2], strings.Join(labels[len(labels)-2:], ".")
+		if organization == "x-k8s" && len(labels) > 2 { // each project of Kubernetes has a subdomain
+			organization, domain = labels[len(labels)-3], strings.Join(labels[len(labels)-3:], ".")
+		}
 		if slices.Contains([]string{"kubernetes", "k8s", "x-k8s"}, organization) {
 			continue
 		}

@@ -15,7 +15,7 @@ func TestAFinalizerLeadsToTheOnlyLeaseOfItsDomain(t *testing.T) {
 		"cluster.x-k8s.io/machine": "",
 		"foregroundDeletion":       "",
 	} {
-		if got, _ := leaseOfFinalizer(all, []string{finalizer}); got.Name != want {
+		if got, _ := leaseOfDomain(all, []string{finalizer}); got.Name != want {
 			t.Errorf("%s: got Lease %q, want %q", finalizer, got.Name, want)
 		}
 	}

@@ -6,8 +6,8 @@
 // since been silent for 10 minutes. A cluster can have several storage drivers, so unless somebody chose the log, the
 // failure must name the driver or the error must name the volume.
 //
-// A Lease, a webhook or an APIService belongs to a controller that runs as a pod. [Leads] says which to examine, and [Follow] puts
-// what was found into the finding.
+// A Lease, a webhook, an APIService, a caBundle, a scheduling gate or a claim belongs to a controller that runs as a pod.
+// [Leads] says which to examine, and [Follow] puts what was found into the finding.
 package owner
 
 import (

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/operator"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -51,7 +52,8 @@ func (p *admitted) explain(g pending.Group) (found []origin.Origin) {
 		return p.mutated("schedulerName " + p.Spec.SchedulerName)
 	case g.Turn == pending.Gate:
 		for _, gate := range p.Spec.SchedulingGates {
-			if !slices.Contains(p.written.SchedulingGates, gate) {
+			isOfQueue := strings.HasPrefix(gate.Name, operator.QueueGroup+"/") // its webhook is meant to add it
+			if !isOfQueue && !slices.Contains(p.written.SchedulingGates, gate) {
 				found = append(found, p.mutated("scheduling gate "+gate.Name)...)
 			}
 		}

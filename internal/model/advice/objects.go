@@ -26,7 +26,11 @@ func CoverObject(steps, others []Step) []Step {
 	}
 	first := slices.IndexFunc(steps, Step.keepsObject)
 	other := slices.IndexFunc(others, Step.keepsObject)
-	if !isCovered && first >= 0 && other >= 0 {
+	if isCovered || first < 0 || other < 0 {
+		return steps
+	}
+	// The repair of a webhook's backend also serves its other configurations.
+	if isNamespaced := steps[first].object().Namespace != ""; isNamespaced == (others[other].object().Namespace != "") {
 		steps = followWith(steps, first, others[other])
 	}
 	return steps

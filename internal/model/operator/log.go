@@ -27,6 +27,7 @@ type Error struct {
 	Text      string         // of the latest
 	Diagnosis string         // from the catalogue; empty if it does not know the message
 	Kind      condition.Kind // likewise
+	Entry     string         // likewise, the ID of its entry
 	Denied    *Denial        // set if RBAC denied a request of the pod's service account
 	Fatal     bool           // the process exited with it
 	// StopsWork is set for a denial or a missing API that a controller cannot work around.
@@ -144,6 +145,7 @@ func (l Lead) readLog(lines []stamped, p *Pod, now time.Time) *Log {
 			if r, known := interpret.Message("", line.text); known && !r.Entry.Weak() {
 				observed, blames := r.Condition()
 				e.Diagnosis, e.Kind = r.Clauses().Cause, cmp.Or(blames, observed)
+				e.Entry = r.Entry.ID
 			}
 			i, index[shape], out.Errors = len(out.Errors), len(out.Errors), append(out.Errors, e)
 		}

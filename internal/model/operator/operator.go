@@ -12,12 +12,14 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// A Lead identifies a controller by its Service or by its Lease.
+// A Lead identifies a controller by its Service, its Lease or its Deployment.
 type Lead struct {
 	Namespace string // in which to look for the workload
 	Selector  string // of its Service
-	Lease     string // the name of its Lease
-	Holder    string // the host name in the Lease's holderIdentity: a pod's, or a node's
+	// Deployment is the name of its workload, if that is known.
+	Deployment string
+	Lease      string // the name of its Lease
+	Holder     string // the host name in the Lease's holderIdentity: a pod's, or a node's
 	// HolderIsPod is set if a pod of that name exists in Namespace.
 	HolderIsPod bool
 	// IsRenewed is set if the Lease is being renewed, so that the controller is not short of CPU or memory.
@@ -30,7 +32,7 @@ type Lead struct {
 
 // ID is the same for leads that need the same requests.
 func (l Lead) ID() string {
-	return fmt.Sprintf("%s/%s/%s/%s", l.Namespace, l.Selector, l.Lease, l.Holder)
+	return fmt.Sprintf("%s/%s/%s/%s%s", l.Namespace, l.Selector, l.Lease, l.Holder, l.Deployment)
 }
 
 // An Examination is what could be read about a controller.
@@ -45,7 +47,11 @@ type Examination struct {
 }
 
 // Examined holds the examinations of a run by the ID of their lead.
-type Examined struct{ ByLead map[string]Examination }
+type Examined struct {
+	ByLead map[string]Examination
+	// Queued is the work that waits for a job queue.
+	Queued []Queued
+}
 
 var everything = collectors.Target{Component: collectors.Cluster}
 

@@ -147,6 +147,9 @@ func (l Lead) choose(found map[condition.Ref]Workload) Workload {
 
 // identifies is positive for a workload whose pods the Service selects, or whose pod held the Lease. The best match has the highest score.
 func (l Lead) identifies(w Workload) int {
+	if w.Kind == Deployment && w.Name == l.Deployment {
+		return 1
+	}
 	if l.Selector != "" {
 		selector, err := labels.Parse(l.Selector)
 		if err != nil || !selector.Matches(w.template) {

@@ -42,6 +42,8 @@ type Pod struct {
 	Restarts  int
 	// Running is set if the crashing container runs now. It may be recovering its data.
 	Running bool
+	// IsGated is set if a scheduling gate holds it back.
+	IsGated bool
 }
 
 // Fails reports whether the pod's own containers are known to fail.
@@ -105,6 +107,7 @@ func podOf(o *corev1.Pod, now time.Time) (Pod, bool) {
 		return p, true
 	case o.Status.Phase == corev1.PodPending:
 		p.State = Pending
+		p.IsGated = len(o.Spec.SchedulingGates) > 0
 	}
 	for _, st := range slices.Concat(o.Status.InitContainerStatuses, o.Status.ContainerStatuses) {
 		if w := st.State.Waiting; w != nil && slices.Contains(startErrors, w.Reason) {

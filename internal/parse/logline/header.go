@@ -41,6 +41,9 @@ func levelOfLetter(c byte) Level {
 
 // ParseLevel reads the name of a level in any case.
 func ParseLevel(s string) Level {
+	if strings.HasPrefix(s, "Level(-") || strings.HasPrefix(s, "LEVEL(-") { // zap's verbose levels
+		return Info
+	}
 	var lower [8]byte
 	if len(s) > len(lower) {
 		return NoLevel

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/report"
@@ -76,16 +77,35 @@ func (w writer) changes() {
 	case len(changes) == 0 && (len(w.Rows[Changed]) > 0 || slices.ContainsFunc(last.Changes, w.isTold)): // the record does not cover everything
 	case len(changes) == 0:
 		w.add(Changed, Line{Text: "No setting was seen to change " + since + ".", Priority: report.Detail})
-	case len(r.Problems) == 0 && w.depth < Verbose:
+	case w.depth < Verbose && !slices.ContainsFunc(changes, w.mayMatter):
 		w.say(Changed, "add -v to see "+checks.Count(len(changes), "change")+" "+since)
 	default:
 		w.add(Changed, Line{Text: layout.Capitalize(since) + ":", Priority: report.Context})
-		listed := w.most(len(changes), mostChanges)
-		for _, c := range changes[:listed] {
+		relevant := slices.DeleteFunc(slices.Clone(changes), func(c healthy.Change) bool { return !w.mayMatter(c) })
+		listed := w.most(len(relevant), mostChanges)
+		for _, c := range relevant[:listed] {
 			w.say(Changed, DescribeChange(c))
 		}
 		w.sayRest(Changed, len(changes)-listed, "change", "-v")
 	}
+}
+
+// mayMatter reports whether a change is worth listing. Once the cause of a problem is known, a change of an API object
+// matters only if the problem names that object. A setting of the control plane can affect anything.
+func (w writer) mayMatter(c healthy.Change) bool {
+	object := origin.OfChange(c)
+	return w.depth == Verbose || slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool {
+		isObject := c.Aspect == ""
+		if !isObject || p.Confidence == diagnose.SymptomOnly {
+			return true
+		}
+		text := p.Target.Name + " " + p.Subject.String() + " " + p.Summary
+		for _, s := range p.Symptoms {
+			text += " " + s.Target.Name + " " + s.Summary
+		}
+		isOrigin := func(o origin.Origin) bool { return o.Kind == object.Kind && o.Name == object.Name }
+		return strings.Contains(text, object.Name) || slices.ContainsFunc(p.Origins, isOrigin)
+	})
 }
 
 // isTold reports whether the first problem already names a change, as its cause or in a row of its own.

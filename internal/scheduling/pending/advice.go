@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -119,6 +120,11 @@ func (g *grouper) advice(x Group, s subject) []Change {
 		}
 		c = decide("get a kube-scheduler to lead and to schedule").after("show the scheduler's lease", sh("kubectl -n kube-system get lease kube-scheduler -o yaml"))
 	case Gate:
+		if strings.Contains(x.pod.Key, "kueue.x-k8s.io/") {
+			c = decide("wait until the queue has quota, unless the condition QuotaReserved of the pod's Workload gives another reason").
+				after("read why Kueue holds the pods back", s.kubectl("describe workloads.kueue.x-k8s.io"))
+			break
+		}
 		c = s.editor("get the controller that owns the gate "+x.pod.Key+" running; if that controller is gone, remove the gate from "+s.holder()+
 			", or remove the webhook that adds the gate").after("list the webhooks that can add a gate", sh("kubectl get mutatingwebhookconfigurations"))
 	case Volume:

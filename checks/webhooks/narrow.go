@@ -1,0 +1,129 @@
+package webhooks
+
+import (
+	"fmt"
+	"slices"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+)
+
+// A narrowing says which requests a failing webhook must no longer get.
+type narrowing struct {
+	controlPlane bool // Lease renewals and status updates
+	ownNamespace bool // the writes that would restore its backend
+}
+
+// narrow adds one repair that narrows every webhook with the backend of some failing ones, followed by the repair of that
+// backend. The backend's pods cannot be replaced before that. It reports whether any webhook needs it.
+func narrow(p *checks.Pass, v *checks.Verdict, failing []hook, needs func(hook) narrowing, restore checks.Remedy) bool {
+	var steps []checks.Remedy
+	for _, c := range configurations(p) {
+		affected := slices.DeleteFunc(slices.Clone(c), func(h hook) bool {
+			return !slices.ContainsFunc(failing, h.sharesBackend) || needs(h) == narrowing{} || !plain(h.Name)
+		})
+		if len(affected) > 0 {
+			steps = append(steps, narrowingOf(affected, needs))
+		}
+	}
+	if len(steps) == 0 {
+		return false
+	}
+	restore.Then = true
+	v.OnlyRemedy(asOneRepair(steps)...).OnlyRemedy(restore).Flag(condition.BlocksOwnBackend)
+	return true
+}
+
+// narrowingOf returns the edit of some webhooks of one configuration.
+func narrowingOf(c configuration, needs func(hook) narrowing) checks.Remedy {
+	action := &edit.Object{Resource: c[0].Kind, Name: c[0].Config, Owner: c[0].Owner}
+	var exempt, lost []string
+	for _, h := range c {
+		if needs(h).controlPlane {
+			action.Changes = append(action.Changes, edit.Change{Op: edit.ExemptControlPlane, Name: h.Name})
+			exempt = append(exempt, "the control plane")
+			lost = append(lost, "on Leases and on the control plane's status updates, bindings and tokens")
+		}
+		if needs(h).ownNamespace {
+			namespace := h.Service.Namespace
+			action.Changes = append(action.Changes, edit.Change{
+				Op:    edit.Append,
+				Name:  "webhooks[name=" + h.Name + "].namespaceSelector.matchExpressions",
+				Value: fmt.Sprintf("{key: kubernetes.io/metadata.name, operator: NotIn, values: [%q]}", namespace),
+			})
+			exempt = append(exempt, "the backend's namespace "+namespace)
+			lost = append(lost, "in namespace "+namespace)
+		}
+	}
+	return checks.Remedy{
+		Title:  "exempt " + phrase.And(unique(exempt)) + " from " + c.ref().String(),
+		Action: action,
+		Risk:   checks.Disruptive,
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the checks of " + c[0].Config + " " + phrase.And(unique(lost))},
+	}
+}
+
+// asOneRepair makes each step complete the first one, whose condition then holds for all.
+func asOneRepair(steps []checks.Remedy) []checks.Remedy {
+	for i := 1; i < len(steps); i++ {
+		steps[i].Then = true
+		steps[i].If = ""
+	}
+	return steps
+}
+
+func (h hook) sharesBackend(other hook) bool {
+	return h.Service.ID() == other.Service.ID() && h.Host == other.Host
+}
+
+// holdsControlPlane reports whether leader election or the kubelets' heartbeats wait for the webhook.
+func (h hook) holdsControlPlane() bool {
+	if h.OptIn() || h.Conditions > 0 {
+		return false
+	}
+	reachesLeases := h.reach == nil || h.reach.System || h.reach.Leases
+	takesLeases := reachesLeases && h.Takes("coordination.k8s.io", "leases", admissionv1.Update)
+	return takesLeases || h.Takes("", "nodes/status", admissionv1.Update)
+}
+
+// whileHanging is the narrowing of a webhook whose calls time out.
+func whileHanging(h hook) narrowing { return narrowing{controlPlane: h.holdsControlPlane()} }
+
+// whileRejecting is the narrowing of a webhook whose calls fail at once. That only matters if it fails closed.
+func whileRejecting(h hook) narrowing {
+	return narrowing{controlPlane: h.Closed && h.holdsControlPlane()}
+}
+
+// withoutBackend returns the narrowing of a webhook whose backend has to be started.
+func withoutBackend(backends map[string]webhooks.Backend) func(hook) narrowing {
+	return func(h hook) narrowing {
+		n := whileRejecting(h)
+		n.ownNamespace = rejectsOwnBackend(h, backends[h.Service.ID()])
+		return n
+	}
+}
+
+// rejectsOwnBackend reports whether a webhook intercepts a write that its backend needs: of its Service, its workload or a new pod.
+func rejectsOwnBackend(h hook, b webhooks.Backend) bool {
+	if !h.Closed || h.reach == nil || !h.reach.Own || h.Conditions > 0 {
+		return false
+	}
+	takesAll := func(group, resource string, op admissionv1.OperationType) bool {
+		return h.Objects.Empty() && h.Takes(group, resource, op)
+	}
+	switch {
+	case !b.Exists && takesAll("", "services", admissionv1.Create):
+		return true
+	case b.Ready > 0: // the Service lacks the port
+		return takesAll("", "services", admissionv1.Update)
+	case takesAll("apps", "deployments", admissionv1.Update), takesAll("", "pods/binding", admissionv1.Create):
+		return true
+	}
+	return h.Takes("", "pods", admissionv1.Create) && takesOwn(h, b)
+}

@@ -1,0 +1,94 @@
+package webhooks
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/checktest"
+)
+
+func commandOf(r checks.Remedy) string {
+	if r.Action == nil {
+		return r.Command
+	}
+	return strings.Join(r.Action.Args(), " ")
+}
+
+// firstRepair returns the commands of a finding's first repair.
+func firstRepair(f checks.Finding) (commands []string) {
+	repairs := slices.DeleteFunc(slices.Clone(f.Remedies), func(r checks.Remedy) bool { return r.Risk == checks.ReadOnly })
+	for i, r := range repairs {
+		if i > 0 && !r.Then {
+			break
+		}
+		commands = append(commands, commandOf(r))
+	}
+	return commands
+}
+
+// addOnWithoutService has two webhook configurations and an APIService whose Service is missing, and one Deployment.
+func addOnWithoutService(namespace, deployment, hookFields string) string {
+	const text = `
+base: kubeadm3
+-- list kube:/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations --
+%[3]s
+-- list kube:/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations --
+%[3]s
+-- list kube:/apis/apiregistration.k8s.io/v1/apiservices --
+metadata: {name: v1.guard.example.com}
+spec: {group: guard.example.com, version: v1, service: {namespace: %[1]s, name: guard}}
+status: {conditions: [{type: Available, status: "False", reason: ServiceNotFound, lastTransitionTime: "2020-01-01T00:00:00Z"}]}
+-- list kube:/apis/apiextensions.k8s.io/v1/customresourcedefinitions --
+-- list kube:/api/v1/namespaces --
+metadata: {name: kube-system}
+---
+metadata: {name: policy}
+-- list kube:/api/v1/namespaces/%[1]s/services?fieldSelector=metadata.name%%3Dguard --
+-- list kube:/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io%%2Fservice-name+in+%%28guard%%29 --
+-- list kube:/apis/apps/v1/namespaces/%[1]s/deployments --
+metadata: {name: %[2]s, namespace: %[1]s}
+-- list kube:/apis/apps/v1/namespaces/%[1]s/daemonsets --
+-- list kube:/apis/apps/v1/namespaces/%[1]s/statefulsets --
+-- list kube:/api/v1/namespaces/%[1]s/pods --
+`
+	configuration := `metadata: {name: guard}
+webhooks: [{name: guard.example.com, clientConfig: {service: {namespace: ` + namespace + `, name: guard}}, ` + hookFields + `}]`
+	return fmt.Sprintf(text, namespace, deployment, configuration)
+}
+
+func TestOneRepairCoversEveryObjectOfAnAddOn(t *testing.T) {
+	const (
+		configMaps = `rules: [{apiGroups: [""], operations: [CREATE], resources: [configmaps]}]`
+		leases     = `rules: [{apiGroups: ["*"], operations: [UPDATE], resources: [leases]}]`
+		validating = "fix object validatingwebhookconfiguration/guard "
+		mutating   = "fix object mutatingwebhookconfiguration/guard "
+		exempt     = "--exempt-control-plane guard.example.com"
+		byHand     = ""
+	)
+	for _, tt := range []struct {
+		name, input string
+		want        []string
+	}{
+		{
+			"it was uninstalled from kube-system", addOnWithoutService("kube-system", "coredns", configMaps),
+			[]string{validating + "--delete", mutating + "--delete", "fix object apiservice/v1.guard.example.com --delete"},
+		},
+		{"its workload is still in kube-system", addOnWithoutService("kube-system", "guard-controller", configMaps), []string{byHand}},
+		{"its own namespace has a workload", addOnWithoutService("policy", "server", configMaps), []string{byHand}},
+		{"it rejects Leases", addOnWithoutService("policy", "server", leases), []string{validating + exempt, mutating + exempt, byHand}},
+		{
+			"it already exempts the control plane",
+			addOnWithoutService("policy", "server", leases+", matchConditions: [{name: exempt-control-plane}]"), []string{byHand},
+		},
+	} {
+		got := firstRepair(checktest.Findings(t, tt.input, BackendMissing)[0])
+		if diff := cmp.Diff(tt.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", tt.name, diff)
+		}
+	}
+}

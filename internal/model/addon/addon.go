@@ -1,0 +1,101 @@
+// Package addon finds the workload of an add-on from a name that the add-on uses in the API, such as that of a field
+// manager or a provisioner.
+package addon
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/objects"
+)
+
+// The attributes that tie a finding to an add-on.
+const (
+	// Deployment is the Deployment that should do the work which a finding is about, as NAMESPACE/NAME.
+	Deployment condition.Key = "add-on-deployment"
+	// Provisioner is the provisioner that a claim waits for.
+	Provisioner condition.Key = "provisioner"
+	// Gate is each scheduling gate that pods wait for.
+	Gate condition.Key = "scheduling-gate"
+	// Faulty is the add-on whose fault explains a finding. Findings with the same value are one problem.
+	Faulty condition.Key = "faulty-add-on"
+)
+
+// A Directory lists Deployments as NAMESPACE/NAME.
+type Directory []string
+
+// roles are the words in the names of Deployments that do work for others.
+var roles = []string{"provisioner", "csi", "inject", "cert", "controller", "operator", "manager", "webhook"}
+
+// mostDeployments bounds memory.
+const mostDeployments = 1000
+
+var everywhere = collectors.Target{Component: collectors.Controllers, Addr: "kube:"}
+
+// Deployments are the Deployments that are named like a controller. The fact shares its list with those of package controllers.
+var Deployments = &collectors.Fact[Directory]{
+	ID:      "addons.deployments",
+	Doc:     "the Deployments that are named like a controller, a provisioner or a CA injector",
+	Needs:   []collectors.Any{cluster.Clock}, // so that it is ready with the other facts about this list
+	Targets: collectors.Single(everywhere),
+	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+		return []collectors.Request{{Verb: collectors.List, URL: "kube:/apis/apps/v1/deployments"}}
+	},
+	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
+		var all Directory
+		return collectors.Folder[Directory]{
+			Add: func(_ int, o objects.Object) {
+				hasRole := slices.ContainsFunc(roles, func(role string) bool { return strings.Contains(o.GetName(), role) })
+				if hasRole && len(all) < mostDeployments {
+					all = append(all, o.GetNamespace()+"/"+o.GetName())
+				}
+			},
+			Done: func([]collectors.Answered) (Directory, error) { return all, nil },
+		}
+	},
+}
+
+// OfManager returns the Deployment of a field manager, or "". A field manager is named after its program by default.
+func (d Directory) OfManager(manager string) string {
+	if slices.Contains([]string{"", "manager", "controller", "operator", "webhook"}, manager) {
+		return "" // many programs have these names
+	}
+	return d.only(func(name string) bool { return endsWith(name, manager) })
+}
+
+// OfProvisioner returns the Deployment of a provisioner, or "". For example, rancher.io/local-path runs as
+// local-path-provisioner, and ebs.csi.aws.com as ebs-csi-controller.
+func (d Directory) OfProvisioner(provisioner string) string {
+	stem, _, _ := strings.Cut(provisioner, ".")
+	if _, path, hasPath := strings.Cut(provisioner, "/"); hasPath {
+		stem = path
+	}
+	if stem == "" {
+		return ""
+	}
+	names := []string{stem, stem + "-provisioner", stem + "-csi-controller", "csi-" + stem + "-controller"}
+	return d.only(func(name string) bool {
+		return slices.ContainsFunc(names, func(usual string) bool { return endsWith(name, usual) })
+	})
+}
+
+// endsWith reports whether a name is another one, perhaps after the name of a Helm release.
+func endsWith(name, other string) bool { return strings.HasSuffix("-"+name, "-"+other) }
+
+// only returns the Deployment whose name matches, or "" if none or several do.
+func (d Directory) only(matches func(name string) bool) (found string) {
+	for _, id := range d {
+		_, name, _ := strings.Cut(id, "/")
+		if !matches(name) {
+			continue
+		}
+		if found != "" {
+			return ""
+		}
+		found = id
+	}
+	return found
+}
