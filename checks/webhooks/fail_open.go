@@ -62,7 +62,8 @@ func failOpen(p *checks.Pass) {
 		t := c.target()
 		var passed, before float64
 		var skipped []hook
-		var dead []hook // they hang on most calls; a shorter timeout would turn off one that is only slow
+		var hanging []hook // a call that ends with its request's own timeout does not count as failed
+		var dead []hook    // they hang on most calls; a shorter timeout would turn off one that is only slow
 		var delay float64
 		open := 0
 		for _, h := range c {
@@ -77,6 +78,7 @@ func failOpen(p *checks.Pass) {
 				skipped = append(skipped, h)
 				if w := tr.Calls.Window; w.Mean() >= hangs {
 					delay = max(delay, w.Mean())
+					hanging = append(hanging, h)
 					if tr.Opened.Window > w.Count/2 {
 						dead = append(dead, h)
 					}
@@ -97,8 +99,10 @@ func failOpen(p *checks.Pass) {
 				v.WithCause("the webhook hangs, and each call to it takes %s on average (one request can make several calls)", checks.Seconds(delay)).WithEffect("%s", bypassed)
 			}
 			succeeds := func(h hook) bool { return calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count }
-			if narrow(p, v, dead, whileHanging, repairBackend) {
-				v.OnlyRemedy(shortenTimeout(dead))
+			if narrow(p, v, hanging, whileHanging, repairBackend) {
+				if len(dead) > 0 {
+					v.OnlyRemedy(shortenTimeout(dead))
+				}
 			} else if slices.ContainsFunc(dead, succeeds) { // the shorter timeout would also turn off the calls that still work
 				v.Remedy(repairBackend, shortenTimeout(dead))
 			} else if len(dead) > 0 { // the API server's log would only say that the calls time out

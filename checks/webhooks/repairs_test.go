@@ -2,6 +2,7 @@ package webhooks
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -89,6 +90,24 @@ func TestOneRepairCoversEveryObjectOfAnAddOn(t *testing.T) {
 		got := firstRepair(checktest.Findings(t, tt.input, BackendMissing)[0])
 		if diff := cmp.Diff(tt.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", tt.name, diff)
+		}
+	}
+}
+
+func TestAWebhookThatHangsOnLeasesExemptsTheControlPlane(t *testing.T) {
+	text, err := os.ReadFile("testdata/webhook-fail-open/hanging.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const count = `fail_open_count{name="guard.example.com",type="validating"} `
+	input := strings.NewReplacer(
+		`apiGroups: [""]`, `apiGroups: ["*"]`, "[CREATE], resources: [pods]", "[UPDATE], resources: [leases]",
+		count+"10", count+"4", // most calls end with the timeout of their request
+	).Replace(string(text))
+	want := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com", ""}
+	for _, check := range []*checks.Check{FailOpen, Slow} {
+		if diff := cmp.Diff(want, firstRepair(checktest.Findings(t, input, check)[0])); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", check.ID, diff)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package webhooks
 
 import (
 	_ "embed"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -100,6 +101,10 @@ func slow(p *checks.Pass) {
 				addDelay(v, h, calls.of(h).Calls.Window)
 				h.marks(v, h.Vital())
 			}
+			answersInTime := func(h hook) bool {
+				return calls.of(h).Calls.Window.Count == 0 || calls.of(h).Calls.Window.Mean() < hangs
+			}
+			narrow(p, v, slices.DeleteFunc(slices.Clone(c), answersInTime), whileHanging, repairBackend)
 			v.SampledLatency(latencies...)
 		case calls.gap != nil:
 			p.Unknown(t, calls.gap)

@@ -38,6 +38,7 @@ var steps = []step{
 	{apply: Judge.askOwners, needsDiagnosis: true, oneView: true},
 
 	// Grade by how far each cause reaches.
+	{apply: Judge.acceptThrottled, needsDiagnosis: true},
 	{apply: Judge.awaitReconnect, needsDiagnosis: true},
 	{apply: Judge.extendReach, needsDiagnosis: true},
 }

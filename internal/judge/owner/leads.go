@@ -70,7 +70,8 @@ func trails(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 	for _, p := range problems {
 		for _, root := range slices.Concat([]checks.Finding{p.Root}, p.Siblings) {
 			i := slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Check == root.Check && f.Target.Is(root.Target) })
-			if i < 0 || !findings[i].Status.Bad() {
+			// A symptom can make a finding the root of a problem before its grace period is over.
+			if i < 0 || (!findings[i].Status.Bad() && !findings[i].Has(c.InGrace)) {
 				continue
 			}
 			if d, lead, ok := leadOfRoot(s, findings[i]); ok {

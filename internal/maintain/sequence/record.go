@@ -132,7 +132,8 @@ func (s Step) needsUndo() bool {
 		return false
 	}
 	isRestart := s.Args.Is("fix", string(edit.RestartComponent)) // which leaves no journal entry once it has ended
-	return s.State == Started || (s.State == Done && !isRestart && s.Remedy.Undo != effect.Needless)
+	isFinal := s.Args.Is("fix", "finalizers")
+	return s.State == Started || (s.State == Done && !isRestart && !isFinal && s.Remedy.Undo != effect.Needless)
 }
 
 // judge decides about a command that has found its subject missing or partly changed. That is expected after an earlier
