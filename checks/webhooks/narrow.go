@@ -3,6 +3,7 @@ package webhooks
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 
@@ -18,6 +19,7 @@ import (
 type narrowing struct {
 	controlPlane bool // Lease renewals and status updates
 	ownNamespace bool // the writes that would restore its backend
+	lateAnswers  bool // no request waits for over a second
 }
 
 // narrow adds one repair that narrows every webhook with the backend of some failing ones, followed by the repair of that
@@ -44,11 +46,17 @@ func narrow(p *checks.Pass, v *checks.Verdict, failing []hook, needs func(hook) 
 func narrowingOf(c configuration, needs func(hook) narrowing) checks.Remedy {
 	action := &edit.Object{Resource: c[0].Kind, Name: c[0].Config, Owner: c[0].Owner}
 	var exempt, lost []string
+	var besides string
 	for _, h := range c {
 		if needs(h).controlPlane {
 			action.Changes = append(action.Changes, edit.Change{Op: edit.ExemptControlPlane, Name: h.Name})
 			exempt = append(exempt, "the control plane")
 			lost = append(lost, "on Leases and on the control plane's status updates, bindings and tokens")
+		}
+		if needs(h).lateAnswers {
+			action.Changes = append(action.Changes, edit.Change{Op: edit.Set, Name: "webhooks[name=" + h.Name + "].timeoutSeconds", Value: "1"})
+			besides = ", and lower its timeout to 1s"
+			lost = append(lost, "whenever it takes over 1s to answer")
 		}
 		if needs(h).ownNamespace {
 			namespace := h.Service.Namespace
@@ -62,7 +70,7 @@ func narrowingOf(c configuration, needs func(hook) narrowing) checks.Remedy {
 		}
 	}
 	return checks.Remedy{
-		Title:  "exempt " + phrase.And(unique(exempt)) + " from " + c.ref().String(),
+		Title:  "exempt " + phrase.And(unique(exempt)) + " from " + c.ref().String() + besides,
 		Action: action,
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the checks of " + c[0].Config + " " + phrase.And(unique(lost))},
@@ -92,8 +100,21 @@ func (h hook) holdsControlPlane() bool {
 	return takesLeases || h.Takes("", "nodes/status", admissionv1.Update)
 }
 
-// whileHanging is the narrowing of a webhook whose calls time out.
-func whileHanging(h hook) narrowing { return narrowing{controlPlane: h.holdsControlPlane()} }
+// unbearableWait is the timeout from which a webhook that hangs makes every other write time out or crawl (heuristic).
+const unbearableWait = 5 * time.Second
+
+// whileHanging returns the narrowing of a webhook whose calls take long. If they run into a long timeout and fail open,
+// the timeout is lowered too, because other requests wait that long for nothing.
+func whileHanging(calls calls, hanging []hook) func(hook) narrowing {
+	timesOut := slices.ContainsFunc(hanging, func(h hook) bool {
+		traffic := calls.of(h)
+		return traffic.Opened.Window > 0 && traffic.Calls.Window.Mean() > 0.75*h.Wait.Seconds()
+	})
+	return func(h hook) narrowing {
+		holds := h.holdsControlPlane()
+		return narrowing{controlPlane: holds, lateAnswers: holds && timesOut && !h.Closed && h.Wait >= unbearableWait}
+	}
+}
 
 // whileRejecting is the narrowing of a webhook whose calls fail at once. That only matters if it fails closed.
 func whileRejecting(h hook) narrowing {

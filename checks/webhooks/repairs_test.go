@@ -104,7 +104,8 @@ func TestAWebhookThatHangsOnLeasesExemptsTheControlPlane(t *testing.T) {
 		`apiGroups: [""]`, `apiGroups: ["*"]`, "[CREATE], resources: [pods]", "[UPDATE], resources: [leases]",
 		count+"10", count+"4", // most calls end with the timeout of their request
 	).Replace(string(text))
-	want := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com", ""}
+	want := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com " +
+		"--set webhooks[name=guard.example.com].timeoutSeconds=1", ""}
 	for _, check := range []*checks.Check{FailOpen, Slow} {
 		if diff := cmp.Diff(want, firstRepair(checktest.Findings(t, input, check)[0])); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", check.ID, diff)

@@ -104,7 +104,8 @@ func slow(p *checks.Pass) {
 			answersInTime := func(h hook) bool {
 				return calls.of(h).Calls.Window.Count == 0 || calls.of(h).Calls.Window.Mean() < hangs
 			}
-			narrow(p, v, slices.DeleteFunc(slices.Clone(c), answersInTime), whileHanging, repairBackend)
+			hanging := slices.DeleteFunc(slices.Clone(c), answersInTime)
+			narrow(p, v, hanging, whileHanging(calls, hanging), repairBackend)
 			v.SampledLatency(latencies...)
 		case calls.gap != nil:
 			p.Unknown(t, calls.gap)

@@ -41,7 +41,8 @@ func isContained(p diagnose.Problem) bool {
 	}
 	return !slices.ContainsFunc(p.Findings(), func(f checks.Finding) bool {
 		isRoot := f.Check == p.Root.Check && f.Target.Is(p.Root.Target)
-		isIntended := slices.Contains(ofThrottle, f.Observation.Kind) && !slices.ContainsFunc(f.Values(c.Level), isOtherLevel)
+		isRefusal := slices.Contains(ofThrottle, f.Observation.Kind) || slices.Equal(f.Values(c.Code), []string{"429"})
+		isIntended := isRefusal && !slices.ContainsFunc(f.Values(c.Level), isOtherLevel)
 		return f.Status.Bad() && !isRoot && !isIntended
 	})
 }

@@ -14,6 +14,8 @@ func TestAThrottledFloodIsAProblemOnlyIfOthersSuffer(t *testing.T) {
 		f.Revise().Observes(kind).With(c.Level, level)
 		return f
 	}
+	terminated := finding(c.APITimeouts, "")
+	terminated.Revise().With(c.Code, "429")
 	for _, tt := range []struct {
 		name    string
 		level   string
@@ -21,6 +23,7 @@ func TestAThrottledFloodIsAProblemOnlyIfOthersSuffer(t *testing.T) {
 		want    checks.Status
 	}{
 		{"only the throttle is full", "throttle-1", finding(c.SeatsExhausted, "throttle-1"), checks.Info},
+		{"its requests are terminated with 429", "throttle-1", terminated, checks.Info},
 		{"another level is full", "throttle-1", finding(c.SeatsExhausted, "workload-low"), checks.Warning},
 		{"the API is slow", "throttle-1", finding(c.APISlow, ""), checks.Warning},
 		{"it is not throttled", "workload-low", finding(c.APIThrottling, ""), checks.Warning},

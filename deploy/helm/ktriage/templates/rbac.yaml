@@ -21,7 +21,7 @@ rules:
 - apiGroups: [""]
   resources: ["limitranges"]
   verbs: ["list"]
-# apiserver-storage-size-high, apiserver-unreachable, cert-file-vs-served, cert-not-yet-valid and 80 more
+# apiserver-storage-size-high, apiserver-unreachable, apiservice-unavailable, cert-file-vs-served and 81 more
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
@@ -37,7 +37,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 342 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 343 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -85,11 +85,11 @@ rules:
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
-# controllers-lagging, daemonset-stuck, deployment-generation-lag, function-reconcile and 11 more
+# apiservice-unavailable, controllers-lagging, daemonset-stuck, deployment-generation-lag and 12 more
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, controllers-lagging, deployment-generation-lag, deployment-not-progressing and 15 more
+# apiserver-reconcile-loop, apiservice-cert, apiservice-flapping, apiservice-unavailable and 20 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
@@ -97,7 +97,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["replicasets"]
   verbs: ["list"]
-# controllers-lagging, deployment-generation-lag, function-reconcile, kcm-informer-lag and 8 more
+# apiservice-unavailable, controllers-lagging, deployment-generation-lag, function-reconcile and 9 more
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]
