@@ -20,7 +20,7 @@ func Account(p *Plan, rs []Record) []string {
 			continue
 		}
 		a := p.Steps[r.Step-1].Action
-		if a.Kind == PruneEvents && (r.Event == Done || r.Event == Failed) {
+		if (a.Kind == PruneEvents || a.Kind == DeleteEventKeys) && (r.Event == Done || r.Event == Failed) {
 			n, _ := strconv.Atoi(r.Outcome[OutDeleted]) // a step that failed may have deleted some
 			deleted, pruned = deleted+n, true
 		}

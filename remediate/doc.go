@@ -80,8 +80,8 @@
 //
 //   - etcd-move-leader accepts a slow leader and whatever waits for it. It refuses a slow successor, or a quorum that
 //     depends on the slow member.
-//   - etcd-nospace accepts NOSPACE, late Leases, an unfinished upgrade and a missing API server. It refuses another alarm,
-//     or a member that is slow or lags.
+//   - etcd-nospace and etcd-disarm accept NOSPACE, late Leases, an unfinished upgrade and a missing API server. They refuse
+//     another alarm, or a member that lags. A slow read stops every step but the disarming and the test write.
 //   - etcd-snapshot accepts alarms, members that are down, an unfinished upgrade and a missing API server. It refuses a
 //     source that lags.
 //   - etcd-member-replace and etcd-member-remove accept the member's fault, NOSPACE, an unfinished upgrade and a missing

@@ -14,9 +14,11 @@ var NoSpace = Recipe{
 	ID:    noSpaceID,
 	Title: "recover etcd from a NOSPACE alarm",
 	Doc: `Saves a snapshot, compacts all history, defragments every member, disarms NOSPACE and
-verifies a write. It needs no API server. Live data is not deleted: if a database is
-still above 90% of its quota, the run stops before disarming the alarm.`,
-	plan: planNoSpace,
+verifies a write. It needs no API server. With --delete-events, it also deletes all
+Events, or those of --namespaces, before it compacts. Nothing else is deleted: if a
+database is still above 90% of its quota, the run stops before disarming the alarm.`,
+	facts: noSpaceFacts,
+	plan:  planNoSpace,
 }
 
 func planNoSpace(p *planner) error {
@@ -45,44 +47,25 @@ func planNoSpace(p *planner) error {
 	} else if err := p.snapshot("this keeps a copy of the data before anything is changed"); err != nil {
 		return err
 	}
+	hasDeletions, err := p.deleteEvents()
+	if err != nil {
+		return err
+	}
 	if err := p.compact(0, "old revisions take space, and no client needs them while etcd rejects writes"); err != nil {
 		return err
+	}
+	if hasDeletions {
+		compaction := &p.Steps[len(p.Steps)-1]
+		compaction.Action.Args[ArgLatest] = "true"
+		compaction.Manual = p.etcdctl(p.State.Leader).command("compact", "REVISION", "--physical", longTimeout) +
+			"   # the revision after the deletion, from etcdctl endpoint status -w json"
 	}
 	if err := p.defragment(p.up(), "the compaction can make it smaller still"); err != nil {
 		return err
 	}
 	p.note("if a database still fills %s of its quota after the defragmentation, the alarm stays on: "+
 		"then delete objects or raise the quota, and repeat this recipe", checks.Percent(roomShare))
-	ctl, probe := p.etcdctl(p.State.Leader), etcd.UpkeepPrefix+"probe"
-	who := append([]string{}, raised...)
-	for _, m := range p.State.Members {
-		if !slices.Contains(who, m.Name) {
-			who = append(who, m.Name)
-		}
-	}
-	for _, name := range who {
-		id, why := name, name+" raised NOSPACE" // of one that is no member any more, the name is its ID
-		if m, ok := p.State.Member(name); ok {
-			id = m.ID
-		}
-		if !slices.Contains(raised, name) {
-			why = name + " may raise NOSPACE before this step"
-		}
-		p.add(Step{
-			Action: Action{Kind: Disarm, Target: target(name), Args: map[string]string{ArgAlarm: etcd.NoSpace, ArgMemberID: id}},
-			Why:    why,
-			Effect: "etcd accepts writes again once every member's alarm is disarmed",
-			Manual: ctl.command("alarm", "disarm") + "   # disarms every alarm, including CORRUPT",
-			Undo:   "not needed: etcd raises the alarm again if it runs out of space",
-		})
-	}
-	p.add(Step{
-		Action: Action{Kind: VerifyWrite, Target: etcd.Cluster},
-		Why:    "this verifies that writes succeed",
-		Effect: "only a test key of ktriage is written",
-		Manual: ctl.command("put", probe, "x") + " && " + ctl.command("del", probe),
-		Undo:   "the key is deleted at once",
-	})
+	p.disarm(raised)
 	return nil
 }
 

@@ -74,3 +74,37 @@ func TestNoSpaceHintRemovesADeadLearner(t *testing.T) {
 		}
 	}
 }
+
+func TestEventsAreDeletedBetweenTheSnapshotAndTheCompaction(t *testing.T) {
+	stored := replies{}
+	for keys, count := range map[string]string{"events%2F": "9000", "events%2Fci%2F": "8000", "events%2Fshop%2F": "0"} {
+		request := "call etcd://10.0.0.11:2379/kv/range?count_only=true&key=%2Fregistry%2F" + keys + "&prefix=true"
+		stored[request] = `{"header":{"cluster_id":7,"member_id":1},"count":` + count + `}`
+	}
+	const compactAll = "drop all history, including the deleted Events"
+	for _, tt := range []struct {
+		options Options
+		want    []string // after the snapshot
+	}{
+		{Options{Namespaces: []string{"ci"}}, []string{"drop the history up to revision 1000"}},
+		{Options{DeleteEvents: true}, []string{"delete the Events of all namespaces", compactAll}},
+		{Options{DeleteEvents: true, Namespaces: []string{"shop", "ci"}}, []string{"delete all Events of namespace ci", compactAll}},
+	} {
+		tt.options.File = "/a.db"
+		p, err := make3(t, &NoSpace, tt.options, noSpace(stored))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p.Steps[0].Action.Kind != Snapshot {
+			t.Errorf("%+v: the first step is to %s", tt.options, p.Steps[0].Describe())
+		}
+		for i, want := range tt.want {
+			if got := p.Steps[i+1].Describe(); got != want {
+				t.Errorf("%+v: step %d is to %s, want %s", tt.options, i+2, got, want)
+			}
+		}
+	}
+	if err := (Options{DeleteEvents: true, Reasons: []string{"BackOff"}, SettleLimit: 1}).Check(); err == nil {
+		t.Error("--reasons is accepted, and would be ignored")
+	}
+}

@@ -67,7 +67,8 @@ func (p *planner) consents(r *Recipe) (flags []string) {
 	if r.ID == defragID && len(p.State.Members) < 3 {
 		p.Options.AllowSmall, flags = true, append(flags, "--allow-single-member")
 	}
-	if r.ID == noSpaceID && len(p.State.Down) > 0 && 2*len(p.State.Down) < len(p.State.Members) { // writes fail already
+	endsAlarm := r.ID == noSpaceID || r.ID == disarmID
+	if endsAlarm && len(p.State.Down) > 0 && 2*len(p.State.Down) < len(p.State.Members) { // writes fail already
 		p.Options.AllowDown, flags = true, append(flags, "--allow-down")
 	}
 	return flags

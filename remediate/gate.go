@@ -20,6 +20,8 @@ type gate struct {
 	begun  map[string]bool    // the members that the run which is gone on with may have defragmented
 
 	transferred bool // its guards run after a transfer of leadership
+	// disarming says that its guards run while writes resume. All clients then retry at once, which slows reads down.
+	disarming bool
 }
 
 func newGate(p *Plan) *gate {
@@ -44,6 +46,11 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 	case HandOver:
 		return g.handGuards(s)
 	}
+	if s.Kind == Disarm || s.Kind == VerifyWrite {
+		busy := *g
+		busy.disarming = true
+		g = &busy
+	}
 	recovery, noSpace := g.plan.Recipe == noSpaceID, g.plan.tolerates(noSpaceAlarm)
 	whole := []*checks.Check{g.members(), g.whole(false), g.leads(g.leader), g.alarms(noSpace), g.lag(), g.reads(), g.inflight(), g.versions("")}
 	sane := []*checks.Check{g.halt(), g.window(0), g.kubernetes()}
@@ -56,6 +63,8 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		// CORRUPT or a bad version, is when a snapshot is wanted most.
 		from := []*checks.Check{g.source(s.Target.Name)}
 		return join(from, g.halt()), from
+	case DeleteEventKeys:
+		return join(whole, sane...), whole
 	case Compact:
 		return join(whole, sane...), join(whole, g.compacted(s))
 	case Defragment:
@@ -74,7 +83,11 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		after := []*checks.Check{g.members(), g.whole(false), g.leads(s.Args[ArgTo]), g.alarms(noSpace), g.lag(), moved.reads(), g.inflight(), g.versions(""), moved.kubernetes()}
 		return join(whole, append(sane, g.fit(s.Args[ArgTo]))...), after
 	case Disarm:
-		return join(whole, g.halt(), g.roomy()), join(whole, g.disarmed(s.Args[ArgMemberID], s.Args[ArgAlarm]))
+		guards = join(whole, g.halt(), g.roomy())
+		if g.plan.Recipe == disarmID { // etcd-nospace has checked the disks before it defragmented
+			guards = append(guards, g.diskHasRoom())
+		}
+		return guards, join(whole, g.disarmed(s.Args[ArgMemberID], s.Args[ArgAlarm]))
 	case VerifyWrite:
 		strict := []*checks.Check{g.members(), g.whole(false), g.leads(g.leader), g.alarms(false), g.lag(), g.reads(), g.inflight(), g.versions("")}
 		return join(strict, g.halt()), strict

@@ -200,7 +200,7 @@ func (g *gate) reads() *checks.Check {
 			case gap != nil:
 				p.Unknown(a.Target, gap)
 			case took > slowRead:
-				warnUnless(p, mayBeSlow, a.Target, "took %s to read a key", checks.Seconds(took.Seconds()))
+				warnUnless(p, mayBeSlow || g.disarming, a.Target, "took %s to read a key", checks.Seconds(took.Seconds()))
 			default:
 				p.OK(a.Target, "read a key in %s", checks.Seconds(took.Seconds()))
 			}

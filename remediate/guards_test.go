@@ -470,7 +470,7 @@ func TestGuardsReadOnlyWhatIsCollected(t *testing.T) {
 		}
 		change := deadBackends
 		switch r {
-		case &NoSpace:
+		case &NoSpace, &DisarmNoSpace:
 			change = nospace
 		case &EventsPrune:
 			change = oldEvents()

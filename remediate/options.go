@@ -19,6 +19,8 @@ type Options struct {
 	Namespaces []string `json:"namespaces,omitempty"` // the only ones whose Events are meant; all if empty
 	Reasons    []string `json:"reasons,omitempty"`    // the only ones for which Events are meant; all if empty
 	Rate       int      `json:"rate,omitempty"`       // of deletions a second
+	// DeleteEvents lets etcd-nospace delete all Events of Namespaces.
+	DeleteEvents bool `json:"deleteEvents,omitempty"`
 
 	Keep       Duration `json:"keep,omitempty"` // how much history stays
 	Aggressive bool     `json:"aggressive,omitempty"`
@@ -96,6 +98,8 @@ func (o Options) Check() error {
 		return fmt.Errorf("--keep %s is less than %s, below which API server watches begin to fail; see --aggressive", o.Keep, minKeep)
 	}
 	switch {
+	case o.DeleteEvents && (o.OlderThan != 0 || len(o.Reasons) > 0):
+		return fmt.Errorf("--delete-events deletes Events of any age and reason: to select some, use events-prune")
 	case o.OlderThan < 0 || o.OlderThan > 0 && o.OlderThan < minOlderThan:
 		return fmt.Errorf("--older-than %s is less than %s: newer Events may still be read and updated", o.OlderThan, minOlderThan)
 	case o.Rate < 0 || o.Rate > maxRate:

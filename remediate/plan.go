@@ -33,6 +33,7 @@ const (
 const (
 	ArgRevision  = "revision"  // of Compact: the last revision whose history goes
 	ArgNotBefore = "notBefore" // of Compact: when that revision is old enough
+	ArgLatest    = "latest"    // of Compact: "true" if the revisions of the plan's own deletions go too
 	ArgInPlace   = "inPlace"   // of Defragment: "true" if the member may lead meanwhile
 	ArgTo        = "to"        // of MoveLeader: the name of the member that is to lead
 	ArgAlarm     = "alarm"     // of Disarm

@@ -32,6 +32,7 @@ type Recipe struct {
 const (
 	defragID     = "etcd-defrag"
 	noSpaceID    = "etcd-nospace"
+	disarmID     = "etcd-disarm"
 	compactID    = "etcd-compact"
 	moveLeaderID = "etcd-move-leader"
 	snapshotID   = "etcd-snapshot"
@@ -39,7 +40,7 @@ const (
 
 // Recipes lists the recipes, in the order in which they are shown.
 var Recipes = []*Recipe{
-	&Defrag, &CompactHistory, &NoSpace, &SaveSnapshot, &Lead, &MemberReplace, &MemberRemove,
+	&Defrag, &CompactHistory, &NoSpace, &DisarmNoSpace, &SaveSnapshot, &Lead, &MemberReplace, &MemberRemove,
 	&WebhookOpen, &APIServiceRemove, &EventsPrune, &RestartLeader,
 }
 
@@ -223,6 +224,7 @@ var hints = map[checks.ID]string{
 		"etcd-corrupt-alarm; for NOSPACE run ktriage fix etcd-nospace",
 	downID:                 "fix the network path from here; to retire the member, stop its etcd first",
 	"cure-consistent":      "save a snapshot of each member, then see ktriage explain etcd-hash-divergence",
+	"cure-room":            "ktriage doctor shows what fills the database, and how to make room",
 	"cure-stall":           "allow more with --max-stall",
 	"cure-window":          "wait for the window, or give another --window",
 	"cure-min-interval":    "lower --min-interval",
@@ -252,8 +254,11 @@ func (p *planner) allPresent() error {
 		return nil
 	}
 	hint := "see ktriage doctor; with five or more voting members, --allow-down proceeds without it"
-	if p.Recipe == noSpaceID {
+	switch p.Recipe {
+	case noSpaceID:
 		hint = "--allow-down proceeds without it; reads may pause while a member is defragmented"
+	case disarmID:
+		hint = "--allow-down proceeds without it"
 	}
 	return refusef(hint, "%s does not answer: no member is changed while another is down", checks.List(p.State.Down, 4))
 }
@@ -289,7 +294,12 @@ func describe(s Step) string {
 			return fmt.Sprintf("save a snapshot from %s to %s on its node", a.Target.Name, file)
 		}
 		return fmt.Sprintf("save a snapshot from %s to %s", a.Target.Name, a.Args[ArgFile])
+	case DeleteEventKeys:
+		return describeEventDeletion(a)
 	case Compact:
+		if a.Args[ArgLatest] == "true" {
+			return "drop all history, including the deleted Events"
+		}
 		return "drop the history up to revision " + a.Args[ArgRevision]
 	case Defragment:
 		return "defragment " + a.Target.Name

@@ -48,6 +48,7 @@ var tolerated = map[string]symptom{
 	compactID: 0,
 
 	noSpaceID:    noSpaceAlarm | rejectedWrites | apiServerDown,
+	disarmID:     noSpaceAlarm | rejectedWrites | apiServerDown,
 	moveLeaderID: slowLeader,
 	snapshotID:   noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
 	replaceID:    noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,

@@ -108,12 +108,7 @@ var storeMatch = &collectors.Fact[Match]{
 
 func identifyPath(s *collectors.Snapshot) string {
 	query, _ := witnesses.Of(s, Cluster)
-	prefix := "/registry"
-	pods, _ := cluster.Instances.One(s)
-	for _, p := range pods {
-		prefix = p.Flag("etcd-prefix", prefix)
-	}
-	return "/kv/identify?" + query + "&prefix=" + url.QueryEscape(prefix)
+	return "/kv/identify?" + query + "&prefix=" + url.QueryEscape(StoragePrefix(s))
 }
 
 // memberMatches asks every member if the first has diverged. That one may be a

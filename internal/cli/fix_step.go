@@ -25,8 +25,13 @@ var passedToSteps = []string{
 	"max-stall", "settle", "settle-timeout", "allow-single-member", "allow-down", "quota-backend-bytes",
 }
 
-// unattendedStall limits the pause of a recipe that nobody has previewed. It is the default leader election renew deadline.
-const unattendedStall = "10s"
+// unattendedStall limits the pause of a recipe that nobody has previewed.
+func unattendedStall(args command.Args) string {
+	if args.Is("fix", "etcd-nospace") { // no Lease can be renewed anyway, and a database of 8 GiB takes 90s
+		return "2m"
+	}
+	return "10s" // the default leader election renew deadline
+}
 
 func (a *app) isStep() bool { return a.step.Proxy != nil }
 
@@ -79,7 +84,7 @@ func (a *app) stepArgs(parent, cmd *cobra.Command, call sequence.Call, isUnatten
 		}
 	}
 	if isUnattended && accepts("max-stall") {
-		args = args.With("--max-stall=" + unattendedStall)
+		args = args.With("--max-stall=" + unattendedStall(args))
 	}
 	if call.EditID != "" && accepts(sequence.EditIDFlag) {
 		args = args.With("--" + sequence.EditIDFlag + "=" + call.EditID)

@@ -21,7 +21,8 @@ const etcdGuardFlags = " max-stall settle require-snapshot allow-down allow-sing
 var recipeUsage = map[string]struct{ flags, example string }{
 	"etcd-defrag":         {"members rule min-interval" + etcdGuardFlags, "--rule 'fragmentation > 0.3' --max-stall 10s"},
 	"etcd-compact":        {"keep aggressive" + etcdGuardFlags, "--keep 30m"},
-	"etcd-nospace":        {"file no-snapshot quota-backend-bytes" + etcdGuardFlags, "--file /backup/before.db"},
+	"etcd-nospace":        {"file no-snapshot quota-backend-bytes delete-events namespaces" + etcdGuardFlags, "--file /backup/before.db"},
+	"etcd-disarm":         {"quota-backend-bytes allow-down", "--etcd-via exec"},
 	"etcd-snapshot":       {"file members", "--file /backup/etcd.db"},
 	"etcd-move-leader":    {"to" + etcdGuardFlags, "--to cp-2"},
 	"etcd-member-replace": {"members file no-snapshot assume-down max-stall host-root", "--file /backup/before.db"},

@@ -59,6 +59,8 @@ func (a *Actuator) Do(ctx context.Context, x remediate.Action) (remediate.Outcom
 		return a.defragment(ctx, x)
 	case remediate.Compact:
 		return a.compact(ctx, x)
+	case remediate.DeleteEventKeys:
+		return a.deleteEventKeys(ctx, x)
 	case remediate.MoveLeader:
 		return a.moveLeader(ctx, x)
 	case remediate.Disarm:
@@ -225,6 +227,9 @@ func (a *Actuator) compact(ctx context.Context, x remediate.Action) (remediate.O
 			return nil, &remediate.NotDone{Err: err}
 		case err != nil:
 			return out, err
+		}
+		if i == 0 && x.Args[remediate.ArgLatest] == "true" {
+			rev = max(rev, c.status.Header.Revision)
 		}
 		_, err = pb.NewKVClient(c).Compact(ctx, &pb.CompactionRequest{Revision: rev, Physical: true})
 		c.Close()

@@ -11,6 +11,7 @@ var talos = &Profile{
 		"etcd status":       Remote + "talosctl -n {node} etcd status; talosctl -n {node} etcd alarm list",
 		"fix etcd-snapshot": Remote + "talosctl -n {node} etcd snapshot etcd-$(date +%s).db",
 		"fix etcd-defrag":   Remote + "talosctl -n {node} etcd defrag # on each control-plane node, one at a time",
+		"fix etcd-disarm":   Remote + "talosctl -n {node} etcd alarm disarm",
 		"fix etcd-nospace": Remote + "talosctl -n {node} etcd snapshot etcd-$(date +%s).db && " +
 			"talosctl -n {node} etcd defrag && talosctl -n {node} etcd alarm disarm " +
 			"# on each control-plane node, one at a time: a member that is still full raises the alarm again",

@@ -17,12 +17,18 @@ type Plan struct {
 	Required, Watched []Name
 	// Unseen says what the edit can break and no exercise shows.
 	Unseen []string
+	// RaisesQuota says that the edit only raises etcd's quota. A NOSPACE alarm outlasts that, and cannot be disarmed
+	// before every member has the new quota.
+	RaisesQuota bool
 }
 
 // For returns the plan for a restart of a program with changed settings.
 func For(program host.Role, changes []setup.Change) Plan {
 	duties := dutiesOf(program)
 	plan := Plan{Watched: duties.watched}
+	if program == host.Etcd && len(changes) == 1 && changes[0].Setting == "--quota-backend-bytes" {
+		plan.RaisesQuota = !setup.RowOf(condition.Etcd, changes[0]).LowersLimit(changes[0])
+	}
 	var uncovered, unclassified []string
 	for _, change := range changes {
 		row := setup.RowOf(condition.Program(program), change)
@@ -69,7 +75,12 @@ func (p Plan) Names() []Name { return slices.Concat(p.Required, p.Watched) }
 
 // Join returns the plan that does both.
 func (p Plan) Join(other Plan) Plan {
-	return Plan{slices.Concat(p.Required, other.Required), slices.Concat(p.Watched, other.Watched), slices.Concat(p.Unseen, other.Unseen)}
+	return Plan{
+		Required:    slices.Concat(p.Required, other.Required),
+		Watched:     slices.Concat(p.Watched, other.Watched),
+		Unseen:      slices.Concat(p.Unseen, other.Unseen),
+		RaisesQuota: p.RaisesQuota || other.RaisesQuota,
+	}
 }
 
 // Without leaves out exercises at the operator's request, so the edit cannot be verified.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -76,6 +77,9 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 	verdict := Verdict{Unverified: slices.Clone(plan.Unseen)}
 	for _, current := range []phase{requests, workload, aftermath} {
 		group := slices.DeleteFunc(selected(plan.Names()), func(d definition) bool { return d.phase != current })
+		if plan.RaisesQuota {
+			group = slices.DeleteFunc(group, s.isBlockedByNoSpace)
+		}
 		results, regression := s.settle(ctx, t, group)
 		if regression != nil {
 			return Verdict{Regression: regression}
@@ -92,6 +96,14 @@ func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted tim
 		}
 	}
 	return verdict
+}
+
+// isBlockedByNoSpace reports whether an exercise failed before the edit, and cannot work until etcd's alarm is disarmed.
+func (s *Session) isBlockedByNoSpace(d definition) bool {
+	health := s.before[setup.TryEtcdAlarms]
+	isRaised := failed(health) && strings.Contains(health.Error(), "NOSPACE") // the reason in etcd's /health
+	onlyReads := d.name == setup.TryRead || d.name == setup.TryEtcdPeers
+	return isRaised && !onlyReads && failed(s.before[d.name])
 }
 
 func (s *Session) workedBefore(name Name) bool {

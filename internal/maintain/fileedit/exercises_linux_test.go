@@ -134,3 +134,14 @@ func TestTheBackOffAfterALostLeaseRollsNothingBack(t *testing.T) {
 		t.Error("the scheduler was not started again")
 	}
 }
+
+func TestAHigherQuotaIsVerifiedDuringTheAlarm(t *testing.T) {
+	r, verified := newRig(t), false
+	r.allowSmall, r.runner.OnVerified = true, func() { verified = true }
+	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--fill")))
+	r.must(r.fix("manifest etcd --set-flag quota-backend-bytes=4000000000"))
+	r.says("is verified\n")
+	if !verified {
+		t.Error("a rollout would stop after this member")
+	}
+}

@@ -54,6 +54,7 @@ func (r *renderer) call(c Call) string {
 	if c.NeedsEtcd() && !r.EtcdReached {
 		if template, replaced := r.profile().WithoutEtcdAccess(r.situation(), c[:min(2, len(c))]); replaced {
 			r.Substitute = true
+			r.failed = r.failed || c.Has("delete-events") // no other tool does that
 			return r.define(self, template, "", "")
 		}
 	}
