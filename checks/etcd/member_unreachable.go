@@ -3,6 +3,7 @@ package etcd
 import (
 	_ "embed"
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
@@ -25,7 +27,7 @@ var MemberUnreachable = &checks.Check{
 	Title:     "every etcd member is reachable",
 	Doc:       memberUnreachableDoc,
 	Observes:  condition.ProcessDown,
-	Needs:     []collectors.Any{etcd.Reached, etcd.Members, etcd.Votes, etcd.WhoIsWho},
+	Needs:     []collectors.Any{etcd.Reached, etcd.Members, etcd.Votes, etcd.WhoIsWho, cluster.NodeSummary},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "check whether etcd is running and read its last log lines",
@@ -71,6 +73,14 @@ func memberUnreachable(p *checks.Pass) {
 			case collectors.NoRoute, collectors.NoReaction:
 				v.Flag(condition.NoRoute)
 			}
+			switch {
+			case hasLostItsNode(p, list, m.Name):
+				v.Note(checks.NoteReason, "the cluster has no Node for this member any more").Remedy(removeMember)
+			case c.FailureKind == collectors.NoRoute || c.FailureKind == collectors.NoReaction:
+				removal := removeMember
+				removal.Then = true
+				v.Remedy(reviveNode).Remedy(removal)
+			}
 			if !c.Since.IsZero() {
 				timeline.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").
 					Measure(condition.Lost, p.Now().Sub(c.Since).Seconds())
@@ -85,6 +95,16 @@ func memberUnreachable(p *checks.Pass) {
 			memberDown(p, collectors.Target{Component: collectors.Etcd, Name: name}, q, true, "this is an old member ID that is still registered, although no running etcd uses it")
 		}
 	}
+}
+
+// hasLostItsNode reports whether the other members run as pods, and no control-plane Node has this one's name or address.
+func hasLostItsNode(p *checks.Pass, list etcd.Membership, name string) bool {
+	nodes, gap := checks.One(p, cluster.NodeSummary)
+	member := memberNamed(list, name)
+	address, _, _ := net.SplitHostPort(member.Peer)
+	isAnotherWithoutPod := func(other etcd.Member) bool { return other.Name != name && other.Pod == "" }
+	hasNode := member.Pod != "" || slices.Contains(nodes.ControlPlane, name) || nodes.Addresses[address] != ""
+	return gap == nil && len(nodes.ControlPlane) > 0 && member.Started && !hasNode && !slices.ContainsFunc(list.Members, isAnotherWithoutPod)
 }
 
 func memberDown(p *checks.Pass, m collectors.Target, q etcd.Quorum, votes bool, symptom string) *checks.Verdict {

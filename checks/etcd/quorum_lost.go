@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/survivor"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -22,36 +23,38 @@ var QuorumLost = &checks.Check{
 	Title:     "etcd has quorum",
 	Doc:       quorumLostDoc,
 	Observes:  condition.QuorumLost,
-	Needs:     []collectors.Any{etcd.Votes},
-	Remedies: []checks.Remedy{
-		{
-			Title:   "find out why etcd is not running, on the node of each failed member",
-			Command: "{containers etcd}; {container-log etcd 50}",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Described,
-		},
-		{
-			Title:   "back up the data directory on a surviving member with enough free disk space",
-			Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
-			Risk:    checks.Safe,
-			Where:   effect.Described,
-			Role:    checks.Inspect,
-		},
-		{
-			Title:   "verify a snapshot and print its restore runbook",
-			Command: "{restore-runbook}",
-			Risk:    checks.Safe,
-			If:      "a majority of the etcd members is permanently lost", Where: effect.ControlPlaneNode,
-		},
-		{
-			Title: "restore a snapshot only as a last resort; this is one step of the " +
-				"distribution's procedure",
-			Command: "{restore-etcd}",
-			If:      "a majority of the etcd members is permanently lost",
-			Risk:    checks.Dangerous,
-		},
+	Needs:     []collectors.Any{etcd.Votes, etcd.Members},
+	Remedies:  quorumLostRemedies,
+	Run:       quorumLost,
+}
+
+var quorumLostRemedies = []checks.Remedy{
+	{
+		Title:   "find out why etcd is not running, on the node of each failed member",
+		Command: "{containers etcd}; {container-log etcd 50}",
+		Risk:    checks.ReadOnly,
+		Where:   effect.Described,
 	},
-	Run: quorumLost,
+	{
+		Title:   "back up the data directory on a surviving member with enough free disk space",
+		Command: "cp -a {etcd-data} {etcd-data}.$(date +%s)",
+		Risk:    checks.Safe,
+		Where:   effect.Described,
+		Role:    checks.Inspect,
+	},
+	{
+		Title:   "verify a snapshot and print its restore runbook",
+		Command: "{restore-runbook}",
+		Risk:    checks.Safe,
+		If:      "a majority of the etcd members is permanently lost", Where: effect.ControlPlaneNode,
+	},
+	{
+		Title: "restore a snapshot only as a last resort; this is one step of the " +
+			"distribution's procedure",
+		Command: "{restore-etcd}",
+		If:      "a majority of the etcd members is permanently lost",
+		Risk:    checks.Dangerous,
+	},
 }
 
 const quorumSource = "etcd-mixin etcdInsufficientMembers"
@@ -90,6 +93,9 @@ func quorumLost(p *checks.Pass) {
 		g.Detail = fmt.Sprintf("%s; the others may only be unreachable from here: %s", q, g.Detail)
 		p.Unknown(etcd.Cluster, &g)
 		return
+	}
+	if members, _ := checks.One(p, etcd.Members); v.Status.Bad() && len(q.Answer) > 0 {
+		v.OnlyRemedy(survivor.Remedies(quorumLostRemedies, q.Answer, memberNamed(members, q.Answer[0]).Node)...)
 	}
 	v.Record(etcd.Votes, checks.Measurement{
 		Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: quorumSource,

@@ -36,6 +36,20 @@ var (
 	}
 )
 
+// These repair a member whose whole machine does not answer.
+var (
+	reviveNode = checks.Remedy{
+		Title: "start the machine of etcd member {name} again, or repair its network; the member then catches up by itself",
+		Risk:  checks.Disruptive,
+	}
+	removeMember = checks.Remedy{
+		Title:   "remove the member from etcd, so that a new node can take its place",
+		Command: "{ktriage fix etcd-member-remove --members {member}}",
+		When:    effect.NodeGone,
+		Risk:    checks.Disruptive, Effect: effect.RemoveMember, Recipe: "etcd-member-remove",
+	}
+)
+
 // replaceOdd follows previewReplacement where the members' data differs.
 var replaceOdd = checks.Remedy{
 	Title:   "rebuild the member that differs from the majority, on that member's node; the command shows its plan first",

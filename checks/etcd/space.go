@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
@@ -83,6 +85,12 @@ type filling struct {
 	alarm         bool
 	compactionOff bool
 	stalled       bool // compaction
+
+	now          time.Time
+	largestQuota int64 // of any member
+	isStaticPod  bool
+	// mayStopWriter says that no webhook is known to depend on the Deployment of the Source.
+	mayStopWriter bool
 }
 
 // history is what neither live objects nor free pages account for.
@@ -110,9 +118,19 @@ func (d filling) holder() holder {
 
 // ExplainSpace returns the findings, with what holds the space and the fitting remedies added to those that lack it.
 func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.Contents) []checks.Finding {
-	d := filling{Space: fullest(snap), Contents: c}
+	d := filling{Space: fullest(snap), Contents: c, now: snap.At}
 	members, _ := etcd.DB.Answers(snap)
 	d.members = len(members)
+	for _, member := range members {
+		quota := member.Value.Quota
+		d.largestQuota = max(d.largestQuota, quota)
+		if quota > 0 && quota < d.Quota { // one full member raises the alarm for all
+			d.Quota = quota
+		}
+	}
+	pods, _ := cluster.InRole(snap, cluster.RoleEtcd)
+	d.isStaticPod = slices.ContainsFunc(pods, func(pod cluster.Instance) bool { return !pod.MadeUp })
+	d.mayStopWriter = c.Source != nil && servesNoWebhook(snap, c.Source.Deployment.Namespace)
 	d.direct = slices.ContainsFunc(members, func(a collectors.Answer[etcd.Space]) bool { return a.Gap == nil })
 	stalled := func(f checks.Finding) bool {
 		return f.Status.Bad() && f.Check == CompactionStalled.ID && len(f.Values(etcd.StoreMark)) == 0
@@ -147,6 +165,12 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 // addNotes names the holder of the space and, for old revisions, the object that is rewritten most.
 func (d filling) addNotes(v *checks.Verdict) {
 	v.Note(checks.NoteReason, "%s", d.describe())
+	if d.holder() == liveObjects {
+		v.Note(checks.NoteReason, "%s", d.describeWriter())
+	}
+	if d.holder() == liveObjects && d.alarm && d.Quota > 0 && !d.isCompactionEnough() {
+		v.Note(checks.NoteReason, "%s", d.describeCompaction())
+	}
 	if h, ok := d.hotObject(); ok && d.holder() == oldRevisions {
 		text := fmt.Sprintf("%s has been written %d times", subject.OfResource(h.Resource, h.Namespace, h.Name), h.Count)
 		if h.Manager != "" {
@@ -183,7 +207,7 @@ func (d filling) describe() string {
 		}
 		return text + ", mostly " + family(f)
 	}
-	if namespace := d.mainNamespace(d.Families); namespace != "" {
+	if namespace, _ := d.fullestNamespace(); namespace != "" {
 		return text + ", mostly in namespace " + namespace
 	}
 	return text
@@ -271,6 +295,36 @@ func (d filling) mainNamespace(families []load.Holding) string {
 		return namespace
 	}
 	return ""
+}
+
+// fullestNamespace returns the namespace that has most of the largest resource, and its share. It may return none.
+func (d filling) fullestNamespace() (namespace string, share float64) {
+	if d.Source != nil {
+		return d.Source.Namespace, d.Source.Share
+	}
+	namespace = d.mainNamespace(d.Families)
+	if namespace == "" {
+		return "", 0
+	}
+	inside := slices.DeleteFunc(slices.Clone(d.Families), func(f load.Holding) bool { return f.Namespace != namespace })
+	return namespace, d.weight(inside...) / d.weight(d.Families...)
+}
+
+// kept returns what a compaction and a defragmentation would leave.
+func (d filling) kept() int64 { return d.InUse - d.history() }
+
+// fitsWithout reports whether the alarm could be disarmed after so many bytes of objects are deleted.
+func (d filling) fitsWithout(deleted int64) bool {
+	return float64(d.kept()-deleted) < disarmable*float64(d.Quota)
+}
+
+func (d filling) isCompactionEnough() bool { return d.fitsWithout(0) }
+
+func (d filling) describeCompaction() string {
+	if !d.Complete {
+		return "compaction and defragmentation alone may not free enough"
+	}
+	return "compaction and defragmentation alone would free only about " + checks.Bytes(d.Size-d.kept())
 }
 
 // A helmHistory is the stored revisions of one Helm release, of those in a namespace, or of all.

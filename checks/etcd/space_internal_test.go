@@ -3,6 +3,7 @@ package etcd
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -28,7 +29,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 			all.Count, all.Bytes = all.Count+f.Count, all.Bytes+f.Bytes
 		}
 		return filling{
-			Space: etcd.Space{Size: 900 * mib, InUse: inUse * mib, Quota: 1000 * mib}, direct: true, members: 3,
+			Space: etcd.Space{Size: 900 * mib, InUse: inUse * mib, Quota: 1000 * mib}, direct: true, members: 3, isStaticPod: true,
 			Contents: load.Contents{Scanned: true, Complete: true, Live: all.Bytes, Resources: []load.Holding{all}, Families: families},
 		}
 	}
@@ -39,8 +40,21 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 	alarm := func(d *filling) { d.alarm = true }
 	const (
 		shrink = "ktriage fix etcd-compact --aggressive\nktriage fix etcd-defrag --rule 'free>=16*MiB'"
+		raise  = "ktriage fix manifest etcd --set-flag quota-backend-bytes=2097152000"
+		disarm = "ktriage fix etcd-disarm"
+		stop   = "ktriage fix object deployment/scaler -n ops --set spec.replicas=0"
 		prune  = "kubectl -n shop get secrets -l owner=helm,status=superseded,name=web --chunk-size=20 -o name | xargs -r kubectl -n shop delete"
 	)
+	flood := func(change func(*filling)) filling {
+		d := with(db(890, named("events", "ci", "a.", 9000, 870)), alarm)
+		d.now, d.mayStopWriter = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC), true
+		d.Source = &load.Source{
+			Namespace: "ci", Share: 1, Manager: "scaler", Since: d.now.Add(-30 * time.Minute), IsWriting: true,
+			Deployment: sample.Ref{Namespace: "ops", Name: "scaler"},
+		}
+		return with(d, change)
+	}
+	const deleteEvents = "ktriage fix etcd-nospace --delete-events"
 	small := named("configmaps", "shop", "a-", 10, 50)
 	for name, tt := range map[string]struct {
 		filling
@@ -48,27 +62,40 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		steps []string // before the verification
 	}{
 		"one release": {db(840, helm("shop", "web", 800, 820)),
-			"800 secrets hold 820 MiB (91% of the database), all of them revisions of Helm release shop/web", []string{prune, shrink}},
+			"800 secrets hold 820 MiB (91% of the database), all of them revisions of Helm release shop/web", []string{prune, shrink, raise}},
 		"the releases of a namespace": {db(840, helm("shop", "a", 400, 410), helm("shop", "b", 400, 410)), "the Helm releases in namespace shop",
-			[]string{strings.Replace(prune, ",name=web", "", 1), shrink}},
+			[]string{strings.Replace(prune, ",name=web", "", 1), shrink, raise}},
 		"releases everywhere": {db(840, helm("a", "a", 400, 410), helm("b", "b", 400, 410)), "in all namespaces", []string{
 			`kubectl get secrets -l owner=helm,status=superseded --chunk-size=20 -A --no-headers | awk '{print "-n", $1, $2}' | ` +
-				"xargs -r -L1 kubectl delete secrets", shrink}},
+				"xargs -r -L1 kubectl delete secrets", shrink, raise}},
 		"a release without history": {db(840, helm("shop", "web", 1, 820)), "1 named shop/sh.helm.release.v1.web.*",
-			[]string{listed("namespaces/shop/"), shrink}},
+			[]string{raise, listed("namespaces/shop/"), shrink}},
 		"other Secrets are larger": {db(840, named("secrets", "ci", "cache-", 700, 720), helm("shop", "web", 900, 100)), "700 named ci/cache-*",
-			[]string{listed("namespaces/ci/"), shrink}},
-		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{listed(""), shrink}},
+			[]string{raise, listed("namespaces/ci/"), shrink}},
+		"a hostile namespace": {db(840, helm("a;reboot", "web", 800, 820)), "Helm release", []string{raise, listed(""), shrink}},
 		"Events": {db(840, named("events", "ci", "a.", 9000, 400), named("events", "ci", "b.", 9000, 400)), "mostly in namespace ci",
-			[]string{"ktriage fix events-prune --older-than 10m --namespaces ci", shrink}},
+			[]string{"ktriage fix events-prune --older-than 10m --namespaces ci", shrink, raise}},
 		"free pages":    {db(300, small), "defragmenting would free 600 MiB", []string{"ktriage fix etcd-defrag"}},
 		"old revisions": {db(880, small), "old revisions hold about 830 MiB", []string{shrink}},
 		"a hot key": {with(db(880, small), func(d *filling) {
 			d.Rewritten = []load.Holding{{Resource: "configmaps", Origin: sample.Origin{Namespace: "shop", Manager: "op"}, Name: "x", Count: 900, Bytes: 800 * mib}}
 		}), "ConfigMap shop/x has been written 900 times, last by op", []string{shrink, ""}},
-		"compaction is off":           {with(db(880, small), func(d *filling) { d.compactionOff = true }), "old revisions", []string{"ktriage fix manifest kube-apiserver --remove-flag etcd-compaction-interval", shrink}},
-		"one member":                  {with(db(880, small), func(d *filling) { d.members = 1 }), "old revisions", []string{shrink + " --allow-single-member"}},
-		"an alarm over live objects":  {with(db(890, helm("shop", "web", 800, 880)), alarm), "Helm", []string{prune, "ktriage fix etcd-nospace"}},
+		"compaction is off":          {with(db(880, small), func(d *filling) { d.compactionOff = true }), "old revisions", []string{"ktriage fix manifest kube-apiserver --remove-flag etcd-compaction-interval", shrink}},
+		"one member":                 {with(db(880, small), func(d *filling) { d.members = 1 }), "old revisions", []string{shrink + " --allow-single-member"}},
+		"an alarm over live objects": {with(db(890, helm("shop", "web", 800, 880)), alarm), "Helm", []string{prune, "ktriage fix etcd-nospace", raise, disarm}},
+		"a flood of Events": {flood(func(*filling) {}),
+			"scaler (probably Deployment ops/scaler) has created most of them in the last 30m, at about 29.0 MiB a minute",
+			[]string{deleteEvents + " --namespaces ci", stop, raise, disarm, stop}},
+		"Events everywhere": {flood(func(d *filling) { d.Source = &load.Source{} }),
+			"compaction and defragmentation alone would free only about 30.0 MiB", []string{deleteEvents, raise, disarm}},
+		"the writer serves a webhook": {flood(func(d *filling) { d.mayStopWriter = false }), "scaler",
+			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},
+		"the writer has stopped": {flood(func(d *filling) { d.Source.IsWriting = false }), "scaler",
+			[]string{deleteEvents + " --namespaces ci", raise, disarm}},
+		"the largest quota": {flood(func(d *filling) {
+			d.Space, d.Live = etcd.Space{Size: quotaMost, InUse: quotaMost, Quota: quotaMost}, quotaMost
+			d.Resources[0].Bytes = quotaMost
+		}), "scaler", []string{deleteEvents + " --namespaces ci", stop}},
 		"an alarm that needs no loss": {with(db(890, helm("shop", "web", 800, 600)), alarm), "Helm", []string{"ktriage fix etcd-nospace"}},
 	} {
 		var got []string
@@ -85,7 +112,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		if strings.HasPrefix(rs[0].Command, "kubectl") && !steps[0].NeedsDecision() {
 			t.Errorf("%s: deleting objects without a copy is not manual", name)
 		}
-		if strings.Contains(rs[0].Title, "delete the") && !rs[1].Then {
+		if strings.Contains(rs[0].Title, "delete the") && rs[0].Recipe != "etcd-nospace" && !rs[1].Then {
 			t.Errorf("%s: a report would leave out %q", name, rs[1].Title)
 		}
 		if want := strings.Join(append(tt.steps, "ktriage etcd status"), "\n"); strings.Join(got, "\n") != want {

@@ -3,6 +3,7 @@ package etcd
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -10,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/load"
 )
 
@@ -37,6 +39,13 @@ var (
 		Risk: checks.ReadOnly, Role: checks.Verify,
 	}
 )
+
+// DisarmAlarm completes a repair that has given the database room below its quota.
+var DisarmAlarm = checks.Remedy{
+	Title:   "disarm the NOSPACE alarm, which stays raised after its cause is gone",
+	Command: "{ktriage fix etcd-disarm}",
+	Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-disarm", Cost: effect.Harmless,
+}
 
 // bySize gives a finding the remedies that the size alone justifies. ExplainSpace replaces them once the contents are known.
 func bySize(v *checks.Verdict, db etcd.Space) {
@@ -71,11 +80,93 @@ func (d filling) remedies() []checks.Remedy {
 	switch {
 	case d.alarm && d.Quota <= 0: // the recipe finds out whether there is room
 		return append(shrink, d.deletion(), verify)
-	case d.alarm && float64(d.InUse-d.history()) < disarmable*float64(d.Quota):
+	case d.alarm && d.isCompactionEnough():
 		return append(shrink, verify)
 	}
-	shrink[0].Then = true // a deletion alone frees nothing
-	return slices.Concat([]checks.Remedy{d.deletion()}, shrink, []checks.Remedy{verify})
+	var remedies []checks.Remedy
+	for _, way := range d.waysToMakeRoom() {
+		remedies = slices.Concat(remedies, way, d.stopWriter())
+	}
+	return append(remedies, verify)
+}
+
+// waysToMakeRoom returns the choices for a database that live objects fill, the best first. Deleting comes first only
+// for objects whose loss is known.
+func (d filling) waysToMakeRoom() [][]checks.Remedy {
+	deleting, isLossKnown := d.deleteEventsInEtcd()
+	if !isLossKnown {
+		shrink := d.shrinking()
+		shrink[0].Then = true // a deletion alone frees nothing
+		deleting = append([]checks.Remedy{d.deletion()}, shrink...)
+		isLossKnown = deleting[0].Effect == effect.DeleteObjects || (d.holdsEvents() && !d.alarm)
+	}
+	raising := d.raiseQuota()
+	switch {
+	case raising == nil:
+		return [][]checks.Remedy{deleting}
+	case isLossKnown:
+		return [][]checks.Remedy{deleting, raising}
+	}
+	return [][]checks.Remedy{raising, deleting}
+}
+
+func (d filling) holdsEvents() bool { return d.Resources[0].Resource == "events" }
+
+// deleteEventsInEtcd returns the repair of an alarm that Events have caused, if deleting them makes enough room.
+// It keeps the Events of the other namespaces if it can.
+func (d filling) deleteEventsInEtcd() (_ []checks.Remedy, isEnough bool) {
+	bytes := d.Resources[0].Bytes
+	if !d.alarm || !d.holdsEvents() || !d.fitsWithout(bytes) {
+		return nil, false
+	}
+	what, flags := "the Events of all namespaces", "--delete-events"
+	if namespace, share := d.fullestNamespace(); culprit.Plain(namespace) && d.fitsWithout(int64(share*float64(bytes))) {
+		what, flags = "all Events in namespace "+namespace, flags+" --namespaces "+namespace
+	}
+	remedy := clearAlarm
+	remedy.Title = "save a snapshot, delete " + what + ", compact, defragment and disarm the alarm"
+	remedy.Command = "{ktriage fix etcd-nospace " + flags + "}"
+	remedy.Cost = effect.Cost{GivesUp: "those Events, which then exist only in the snapshot"}
+	return []checks.Remedy{remedy}, true
+}
+
+// raiseQuota returns the repair that doubles the quota, or nil if etcd supports no quota that leaves enough room.
+// It does not defragment: that would free little, and would block each member for long.
+func (d filling) raiseQuota() []checks.Remedy {
+	const mib = 1 << 20
+	quota := min(quotaMost, max(2*d.Quota, d.largestQuota))
+	isNearQuota := d.alarm || float64(d.Size) >= quotaWarn*float64(d.Quota)
+	if float64(d.Size) >= quotaWarn*float64(quota) { // as after the quota was lowered
+		quota = min(quotaMost, (2*d.Size+mib-1)/mib*mib)
+	}
+	if !d.direct || d.Quota <= 0 || !isNearQuota || float64(d.Size) >= quotaWarn*float64(quota) {
+		return nil
+	}
+	raise := checks.Remedy{
+		Title: fmt.Sprintf("raise etcd's quota to %s; the database can then take %s more of each member's disk",
+			checks.Bytes(quota), checks.Bytes(quota-d.Size)),
+		Risk: checks.Disruptive, Where: effect.EachEtcdNode, Effect: effect.RestartMember,
+		Cost: effect.Cost{Restarts: "each etcd member in turn"},
+	}
+	if d.members < 3 {
+		raise.Cost.Restarts = "etcd, and the Kubernetes API is down meanwhile"
+	}
+	if d.isStaticPod {
+		raise.Cost.Undo = effect.Journal
+		raise.Action = &edit.File{
+			Kind: edit.Manifest, Name: "etcd", SingleMember: d.members < 3,
+			Changes: []edit.Change{{Op: edit.SetFlag, Name: "quota-backend-bytes", Value: strconv.FormatInt(quota, 10)}},
+		}
+	} else {
+		raise.Title += fmt.Sprintf("; set --quota-backend-bytes=%d", quota)
+		raise.Command = "{flags etcd --quota-backend-bytes}"
+	}
+	if !d.alarm {
+		return []checks.Remedy{raise}
+	}
+	disarm := DisarmAlarm
+	disarm.Then = true
+	return []checks.Remedy{raise, disarm}
 }
 
 // shrinking returns the steps that give the space of old revisions back.
@@ -128,11 +219,11 @@ func (d filling) deletion() checks.Remedy {
 	if h, ok := d.helm(); ok && culprit.Plain(h.resource, "x"+h.namespace, "x"+h.release) {
 		return h.prune()
 	}
-	namespace := d.mainNamespace(d.Families)
+	namespace, _ := d.fullestNamespace()
 	if !culprit.Plain(namespace) {
 		namespace = ""
 	}
-	if top.Resource == "events" {
+	if d.holdsEvents() {
 		r := checks.Remedy{
 			Title: "save and delete the Events that last occurred over 10 minutes ago", Command: "{ktriage fix events-prune --older-than 10m}",
 			Risk: checks.Disruptive, Recipe: "events-prune",
@@ -152,7 +243,7 @@ func (d filling) deletion() checks.Remedy {
 		what += " in namespace " + namespace
 	}
 	r := checks.Remedy{
-		Title: "delete the " + what + " that are no longer needed, or raise --quota-backend-bytes",
+		Title: "delete the " + what + " that are no longer needed",
 		Risk:  checks.Disruptive, Role: checks.Repair,
 	}
 	if d.alarm {

@@ -773,8 +773,8 @@ var Signatures = []Signature{
 		Words:   "etcd database reached its quota (NOSPACE alarm) and rejects writes",
 		Means:   "etcd rejects writes until space is freed and the alarm is disarmed.",
 		Next:    "{ktriage etcd status}", NextTitle: "check etcd members, leader and alarms", Changes: false,
-		Any:     []string{"exceeded backend quota", "etcdserver: no space", "alarm nospace", "\"alarm\":\"nospace\"", "false due to an alarm", "database space exceeded", "alarm:nospace", "active alar"},
-		Example: []string{"{\"level\":\"warn\",\"ts\":\"2022-03-13T17:21:30.783-0700\",\"caller\":\"etcdserver/util.go:123\",\"msg\":\"failed to apply request\",\"took\":\"10.558µs\",\"request\":\"header:<ID:1 > \",\"response\":\"\",\"error\":\"etcdserver: no space\"}", "2018-01-02 03:04:05.000000 W | etcdserver: alarm NOSPACE raised by peer 8e9e05c52164694d", "https://10.0.0.2:2379 is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE"},
+		Any:     []string{"exceeded backend quota", "etcdserver: no space", "alarm nospace", "\"alarm\":\"nospace\"", "false due to an alarm", "database space exceeded", "alarm:nospace", "active alar", "alarm on etcd member"},
+		Example: []string{"{\"level\":\"warn\",\"ts\":\"2022-03-13T17:21:30.783-0700\",\"caller\":\"etcdserver/util.go:123\",\"msg\":\"failed to apply request\",\"took\":\"10.558µs\",\"request\":\"header:<ID:1 > \",\"response\":\"\",\"error\":\"etcdserver: no space\"}", "2018-01-02 03:04:05.000000 W | etcdserver: alarm NOSPACE raised by peer 8e9e05c52164694d", "https://10.0.0.2:2379 is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE", "WARN[0051] Alarm on etcd member 1111222233334444555: NOSPACE"},
 		Match:   func() *regexp.Regexp { return patternOf("etcd-log-nospace") },
 	},
 	{

@@ -66,6 +66,8 @@ func (c Choice) Steps() []advice.Step {
 		return slices.Concat(best, end)
 	case edit.RevertOf(best[0].Action) != nil:
 		return slices.Concat(first(looks, 1), best, end)
+	case c.Certainty >= Likely && len(repairs) > 1 && (raisesEtcdQuota(best) || raisesEtcdQuota(repairs[1])):
+		return slices.Concat(best, alternative(repairs[1]), end)
 	case c.Certainty >= Likely && len(repairs) > 1 && isRiskyChoice(best) && isRiskyChoice(repairs[1]):
 		return slices.Concat(best, alternative(repairs[1]), end)
 	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
@@ -121,6 +123,13 @@ func isQuick(repair []advice.Step) bool {
 // The operator has to see the other choice beside it.
 func isRiskyChoice(repair []advice.Step) bool {
 	return repair[0].Risk == checks.Dangerous && repair[0].Conditional() && advice.StartsWithCommand(repair)
+}
+
+// raisesEtcdQuota reports whether a repair makes room in etcd without a deletion. Only the operator can choose between the two.
+func raisesEtcdQuota(repair []advice.Step) bool {
+	file, isFile := repair[0].Action.(*edit.File)
+	setsQuota := func(c edit.Change) bool { return c.Op == edit.SetFlag && c.Name == "quota-backend-bytes" }
+	return isFile && slices.ContainsFunc(file.Changes, setsQuota)
 }
 
 // keepsChange reports whether a repair is another way out than the revert of a file, for an operator who wants to keep the change.

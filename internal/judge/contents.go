@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"slices"
 
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
@@ -9,10 +8,26 @@ import (
 )
 
 // explainSpace adds to the findings about etcd's space what holds it, and the remedies that free the most.
+// With several viewpoints it waits for all of them, because only a node may be able to read etcd's keys.
 func (j Judge) explainSpace(r Result) Result {
-	if !j.OnNode && slices.ContainsFunc(r.Findings, etcdchecks.LacksSpace) {
-		estimate := load.EstimateContents(r.Snapshot)
-		r.Findings = etcdchecks.ExplainSpace(r.Findings, r.Snapshot, *cmp.Or(r.Contents, &estimate))
+	if j.OnNode || j.OneOfSeveral || !slices.ContainsFunc(r.Findings, etcdchecks.LacksSpace) {
+		return r
 	}
+	r.Findings = etcdchecks.ExplainSpace(r.Findings, r.Snapshot, r.bestContents())
 	return r
+}
+
+// bestContents prefers a scan of etcd to what the API server tells.
+func (r Result) bestContents() load.Contents {
+	best := r.Contents
+	for _, v := range r.Views {
+		isBetter := v.Contents != nil && (best == nil || (v.Contents.Scanned && !best.Scanned))
+		if isBetter {
+			best = v.Contents
+		}
+	}
+	if best == nil {
+		return load.EstimateContents(r.Snapshot)
+	}
+	return *best
 }

@@ -31,7 +31,7 @@ var steps = []step{
 	{apply: Judge.endByCause, needsDiagnosis: true},
 
 	// Add the possible causes that no single check can see.
-	{apply: Judge.explainSpace, oneView: true},
+	{apply: Judge.explainSpace},
 	{apply: Judge.isolate},
 	{apply: Judge.blameServer},
 	{apply: Judge.listChanges},

@@ -179,7 +179,7 @@ func (v *investigation) findWorkloads(ctx context.Context) {
 			continue
 		}
 		for manager, n := range r.Changes.Managers {
-			if ValidResource(manager) && !SystemManager(manager) && !strings.HasPrefix(manager, "kubectl") {
+			if mayBeWorkload(manager) {
 				managers[manager] += n
 			}
 		}
@@ -198,12 +198,20 @@ func (v *investigation) findWorkloads(ctx context.Context) {
 	}
 	for _, manager := range busiest(managers) {
 		var refs []sample.Ref
-		v.note("Deployments named "+manager, "", v.read(ctx, sample.Names,
-			"kube:/apis/apps/v1/deployments?resourceVersion=0&fieldSelector=metadata.name%3D"+manager, &refs))
+		v.note("Deployments named "+manager, "", v.read(ctx, sample.Names, deploymentsNamed(manager), &refs))
 		for _, ref := range refs {
 			v.Namesakes[manager] = append(v.Namesakes[manager], Workload{"Deployment", ref})
 		}
 	}
+}
+
+// mayBeWorkload reports whether a field manager may have the name of the Deployment that runs it.
+func mayBeWorkload(manager string) bool {
+	return ValidResource(manager) && !SystemManager(manager) && !strings.HasPrefix(manager, "kubectl")
+}
+
+func deploymentsNamed(name string) string {
+	return "kube:/apis/apps/v1/deployments?resourceVersion=0&fieldSelector=metadata.name%3D" + name
 }
 
 func busiest(counts map[string]int) []string {

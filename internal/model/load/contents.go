@@ -28,6 +28,8 @@ type Contents struct {
 	Families []Holding `json:"families,omitempty"`
 	// Rewritten holds the objects with the most history. Their Bytes are an upper bound, and Count is their writes.
 	Rewritten []Holding `json:"rewritten,omitempty"`
+	// Source says where most objects of the first resource come from. It may be nil.
+	Source *Source `json:"source,omitempty"`
 }
 
 // A Holding is some objects and their size.
@@ -54,7 +56,7 @@ const (
 	negligible   = 100 // objects of unknown size
 
 	// WeighTimeout bounds Weigh.
-	WeighTimeout = 2*scanTimeout + 4*time.Second
+	WeighTimeout = 2*scanTimeout + 10*time.Second
 )
 
 // uneven lists the resources whose objects differ in size by a factor of 1000, so that their first keys say little.
@@ -116,9 +118,17 @@ func Weigh(ctx context.Context, snap *collectors.Snapshot, src collectors.Source
 		scan.Compacted = max(scan.Compacted, a.Value.Compacted)
 	}
 	c, ok := v.scan(ctx, estimates(snap), scan)
-	if !ok {
-		return v.weighByAPI(ctx, snap)
+	if ok {
+		v.addManagers(ctx, c)
+	} else {
+		c = v.weighByAPI(ctx, snap)
 	}
+	c.Source = v.findSource(ctx, snap, c)
+	return c
+}
+
+// addManagers completes the largest family and the rewritten objects of a scan.
+func (v *investigation) addManagers(ctx context.Context, c Contents) {
 	if len(c.Families) > 0 && c.Families[0].Resource != "secrets" && c.Families[0].Resource != "events" {
 		// Keys show names only. The API server knows the owner and the field manager.
 		f := &c.Families[0]
@@ -139,7 +149,6 @@ func Weigh(ctx context.Context, snap *collectors.Snapshot, src collectors.Source
 			}
 		}
 	}
-	return c
 }
 
 // scan weighs a sample of each resource, and then of each family in the resources that may be the largest.
@@ -250,19 +259,15 @@ func apiName(stored string, served []string) string {
 func (v *investigation) weighByAPI(ctx context.Context, snap *collectors.Snapshot) Contents {
 	by, used := estimates(snap), inUse(snap)
 	c := summed(by, len(by) > 0)
+	hasEstimates := c.Live > 0
 	candidates := c.Resources[:min(len(c.Resources), 1)]
-	if c.Live == 0 || c.Live < used/2 {
-		candidates = slices.DeleteFunc(slices.Clone(c.Resources[:min(len(c.Resources), maxDivided)]), func(h Holding) bool {
-			return slices.Contains(uneven, h.Resource)
-		})
-		for _, name := range uneven {
-			candidates = append(candidates, cmp.Or(by[name], Holding{Resource: name, Estimated: true}))
-		}
+	if !hasEstimates || c.Live < used/2 {
+		candidates = mayBeLargest(snap, c.Resources, by)
 	}
 	families := map[string][]Holding{}
 	secretsSized := false
 	inParallel(candidates, func(h Holding) {
-		found := v.divide(ctx, h)
+		found, total := v.divide(ctx, h)
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		var count, bytes int64
@@ -270,14 +275,14 @@ func (v *investigation) weighByAPI(ctx context.Context, snap *collectors.Snapsho
 			count, bytes = count+f.Count, bytes+f.Bytes
 		}
 		// An estimate is outdated if many objects have come since.
-		sized := h.Bytes > 0 && 2*count <= 3*h.Count
+		sized := h.Bytes > 0 && 2*max(count, total) <= 3*h.Count
+		h.Count = max(h.Count, count, total)
 		if !sized && count > 0 {
-			h.Bytes = max(h.Bytes, int64(float64(bytes)*max(1, float64(h.Count)/float64(count))))
+			h.Bytes = max(h.Bytes, int64(float64(bytes)*float64(h.Count)/float64(count)))
 		}
-		h.Count = max(h.Count, count)
 		by[h.Resource], families[h.Resource], secretsSized = h, found, secretsSized || sized && h.Resource == "secrets"
 	})
-	c = summed(by, c.Complete)
+	c = summed(by, hasEstimates)
 	// Secrets are not measured. Helm's revisions, of up to 1 MiB each, are the suspect if the rest is small.
 	revisions, releases := HelmRevisions(families["secrets"])
 	if !secretsSized && revisions > 2*releases && c.Live < used/4 && by["secrets"].Count<<20 >= used/2 {
@@ -286,6 +291,30 @@ func (v *investigation) weighByAPI(ctx context.Context, snap *collectors.Snapsho
 	}
 	c.Families = ranked(families[c.largest().Resource])
 	return c
+}
+
+// mayBeLargest returns the resources to measure if the API server's estimates explain little. Those are up to a minute
+// old, and lack the resources that have no watch cache, such as Events. ranked has the estimates, the largest first.
+func mayBeLargest(snap *collectors.Snapshot, ranked []Holding, by map[string]Holding) (candidates []Holding) {
+	names := slices.Concat(uneven, []string{"events"})
+	for _, h := range ranked[:min(len(ranked), maxDivided)] {
+		names = append(names, h.Resource)
+	}
+	if len(ranked) > 0 {
+		mostNumerous := slices.MaxFunc(ranked, func(a, b Holding) int { return cmp.Compare(a.Count, b.Count) })
+		names = append(names, mostNumerous.Resource)
+	}
+	if survey, _ := fromMetrics(snap); len(survey.Resources) > 0 {
+		mostWritten := slices.MaxFunc(survey.Resources, func(a, b *Resource) int {
+			return cmp.Compare(a.Before.RequestBytes, b.Before.RequestBytes)
+		})
+		names = append(names, mostWritten.Name)
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		candidates = append(candidates, cmp.Or(by[name], Holding{Resource: name, Estimated: true}))
+	}
+	return candidates
 }
 
 // HelmRevisions counts the objects that are revisions of Helm releases, and those releases.
@@ -306,18 +335,27 @@ func inUse(snap *collectors.Snapshot) int64 {
 	return int64(d.Size)
 }
 
-// divide lists some of a resource's objects, and measures one of each of the most numerous families.
-func (v *investigation) divide(ctx context.Context, h Holding) (out []Holding) {
+// divide lists some of a resource's objects, and measures one of each of the most numerous families. It also returns
+// the present number of objects, or 0. If the list is cut short, it prefers the namespace that has most of them.
+func (v *investigation) divide(ctx context.Context, h Holding) (out []Holding, total int64) {
 	r := v.locate(ctx, h.Resource)
-	for i, f := range v.list(ctx, r, "", "", h) {
-		x := Holding{Resource: h.Resource, Origin: f.Origin, Count: int64(f.Count), Estimated: true}
-		if i < maxMeasured && f.Example != "" && h.Resource != "secrets" &&
-			v.read(ctx, sample.Size, r.url(f.Namespace)+"/"+url.PathEscape(f.Example), &x.Bytes) == nil {
-			x.Bytes *= x.Count
-		}
-		out = append(out, x)
+	total = v.count(ctx, r, "")
+	namespace := ""
+	if total > sample.MaxPages*pageSize(h) {
+		namespace, _ = v.fullestNamespace(ctx, r, total)
 	}
-	return out
+	sizes := map[string]int64{} // of the first measured object, by field manager
+	for i, f := range v.list(ctx, r, namespace, "", h) {
+		size, isSized := sizes[f.Manager]
+		isWorthReading := i < maxMeasured || (!isSized && len(sizes) < 2*maxMeasured)
+		if isWorthReading && f.Example != "" && h.Resource != "secrets" {
+			_ = v.read(ctx, sample.Size, r.url(f.Namespace)+"/"+url.PathEscape(f.Example), &size) // it may be gone
+			sizes[f.Manager] = cmp.Or(sizes[f.Manager], size)
+		}
+		count := int64(f.Count)
+		out = append(out, Holding{Resource: h.Resource, Origin: f.Origin, Count: count, Bytes: size * count, Estimated: true})
+	}
+	return out, total
 }
 
 func (v *investigation) families(ctx context.Context, resource, namespace, name string, of Holding) []sample.Family {
@@ -335,13 +373,17 @@ func (v *investigation) locate(ctx context.Context, name string) *Resource {
 	return r
 }
 
-// list reads metadata in small pages, the smaller the larger the objects are.
-func (v *investigation) list(ctx context.Context, r *Resource, namespace, name string, of Holding) []sample.Family {
-	limit := int64(censusPage / 4)
-	if of.Bytes > 0 {
-		limit = max(5, min(censusPage, censusBytes*of.Count/of.Bytes))
+// pageSize returns how many objects one request lists: the fewer, the larger they are.
+func pageSize(of Holding) int64 {
+	if of.Bytes == 0 {
+		return censusPage / 4
 	}
-	query := fmt.Sprintf("?limit=%d", limit)
+	return max(5, min(censusPage, censusBytes*of.Count/of.Bytes))
+}
+
+// list reads metadata in small pages.
+func (v *investigation) list(ctx context.Context, r *Resource, namespace, name string, of Holding) []sample.Family {
+	query := fmt.Sprintf("?limit=%d", pageSize(of))
 	if name != "" {
 		query += "&fieldSelector=" + url.QueryEscape("metadata.name="+name)
 	}
