@@ -94,8 +94,8 @@ func diskFull(p *checks.Pass) {
 		if s.Bad() && slices.Contains(journalMounts, d.Mount) {
 			v.OnlyRemedy(slices.Concat(diskFullRemedies, []checks.Remedy{vacuumJournal})...)
 		}
-		if disks, _ := checks.One(p, host.Storage); s.Bad() {
-			blameBackups(v, disks, d)
+		if disks, _ := checks.One(p, host.Storage); s.Bad() && !blameBackups(v, disks, d) {
+			nameLargestFiles(v, disks, d)
 		}
 		if d.Free == 0 {
 			v.Flag(condition.Failure)

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/survivor"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/command"
@@ -26,28 +27,30 @@ var EtcdNoLeader = &checks.Check{
 	Doc:       etcdNoLeaderDoc,
 	Observes:  condition.EtcdNoLeader,
 	Needs:     []collectors.Any{host.Nodes, host.Health, host.Peers},
-	Remedies: []checks.Remedy{
-		{
-			Title:   "check on each unreachable node whether etcd is down; if etcd has a leader there, the member on this node is isolated",
-			Command: "{ktriage doctor --node}",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Described,
-		},
-		{
-			Title:   "read the recovery procedure",
-			Command: `ktriage explain etcd-quorum-lost`,
-			Risk:    checks.ReadOnly,
-			If:      "a majority of the etcd members is permanently lost",
-			Effect:  effect.Restore,
-		},
-		{
-			Title:   "verify a snapshot and print its restore runbook",
-			Command: "{restore-runbook}",
-			Risk:    checks.Safe,
-			If:      "a majority of the etcd members is permanently lost",
-		},
+	Remedies:  noLeaderRemedies,
+	Run:       etcdNoLeader,
+}
+
+var noLeaderRemedies = []checks.Remedy{
+	{
+		Title:   "check on each unreachable node whether etcd is down; if etcd has a leader there, the member on this node is isolated",
+		Command: "{ktriage doctor --node}",
+		Risk:    checks.ReadOnly,
+		Where:   effect.Described,
 	},
-	Run: etcdNoLeader,
+	{
+		Title:   "read the recovery procedure",
+		Command: `ktriage explain etcd-quorum-lost`,
+		Risk:    checks.ReadOnly,
+		If:      "a majority of the etcd members is permanently lost",
+		Effect:  effect.Restore,
+	},
+	{
+		Title:   "verify a snapshot and print its restore runbook",
+		Command: "{restore-runbook}",
+		Risk:    checks.Safe,
+		If:      "a majority of the etcd members is permanently lost",
+	},
 }
 
 // awaitedMember applies if every member that has data is reachable, so that restoring a backup would lose writes for nothing.
@@ -116,6 +119,8 @@ func etcdNoLeader(p *checks.Pass) {
 				}
 				if onlyUnstarted {
 					v.OnlyRemedy(awaitedMember(started)...)
+				} else {
+					v.OnlyRemedy(survivor.Remedies(noLeaderRemedies, started, n.Name)...)
 				}
 			}
 		case e.Status != 200:

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A Resource is one that the processes of a node share.
@@ -99,6 +100,9 @@ func isControlPlane(u host.User) bool {
 // systemUnits run other things than their own program.
 var systemUnits = []string{"ssh", "cron", "atd", "user@", "getty", "systemd-", "dbus", "containerd", "docker", "crio", "kube", "etcd", "k3s", "rke2", "k0s", "snap.microk8s"}
 
+// storesData matches the databases and storage servers on which a cluster or its volumes may depend.
+var storesData = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres|patroni|kine|dqlite|mongod|ceph|gluster|drbd|iscsi|nfs|longhorn|portworx|minio|zfs|multipath`)
+
 // isOwnService reports whether a unit exists for the process that is in it.
 func isOwnService(unit string) bool {
 	return strings.HasSuffix(unit, ".service") && !slices.ContainsFunc(systemUnits, func(prefix string) bool { return strings.HasPrefix(unit, prefix) })
@@ -132,8 +136,8 @@ func (t Taker) Unit() string {
 	return ""
 }
 
-// Remedy takes the load off a node, and needs the value {unit}. It has no command that stops a service: that may be the
-// cluster's datastore, or the node's network.
+// Remedy takes the load off a node, and needs the value {unit}. It has no command that stops a service which may be
+// the cluster's datastore, its storage or the node's network.
 func (t Taker) Remedy(node string) checks.Remedy {
 	r := checks.Remedy{Title: "stop or slow down the competing process", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on that process"}
 	switch {
@@ -149,6 +153,9 @@ func (t Taker) Remedy(node string) checks.Remedy {
 	case t.Unit() != "" && t.resource == CPU:
 		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
 		r.Cost.GivesUp = "some of that service's throughput"
+	case t.Unit() != "" && t.resource == Disk && !storesData().MatchString(t.Unit()+" "+t.user.Name):
+		r.Title, r.Command = "stop {unit}; before it runs again, give it another disk or an I/O limit", "systemctl stop {unit}"
+		r.Cost = effect.Cost{GivesUp: "the work that this service has not finished", Undo: "start the service again"}
 	case t.Unit() != "":
 		r.Title = "stop {unit} or slow it down"
 	}

@@ -23,6 +23,12 @@ func TestTakerOf(t *testing.T) {
 		"a command in an SSH session": {
 			Disk, []host.User{etcd, {Name: "dd", PID: 9, Owner: in("ssh.service"), Written: 200 * mib}}, "dd (PID 9, unit ssh.service) writes 20.0 MiB/s", "",
 		},
+		"a backup service": {
+			Disk, []host.User{{Name: "tar", Owner: in("backup.service"), Written: 200 * mib}}, "backup.service (process tar) writes 20.0 MiB/s", "systemctl stop {unit}",
+		},
+		"a database may be the datastore": {
+			Disk, []host.User{{Name: "postgres", Owner: in("db.service"), Written: 200 * mib}}, "db.service (process postgres) writes 20.0 MiB/s", "",
+		},
 		"a service runs etcdctl":                 {EtcdBackend, []host.User{etcd, {Name: "etcdctl", Owner: in("tidy.service")}}, "tidy.service (process etcdctl) ran at the same time", ""},
 		"etcdctl in etcd's pod may be ktriage's": {EtcdBackend, []host.User{{Name: "etcdctl", Owner: etcd.Owner}}, "", ""},
 		"a pod":                                  {Network, []host.User{{Name: "rclone", Owner: host.Owner{Pod: "backup/sync-1"}, Sent: 30 * mib}}, "pod backup/sync-1 (process rclone) transfers 3.0 MiB/s", ""},

@@ -22,7 +22,46 @@ type Disks struct {
 	Saved []SavedSnapshots `json:"saved,omitempty"`
 	// Backups is the place of [BackupsDir], or of its parent. It is set only with Saved.
 	Backups *Place `json:"backups,omitempty"`
+	// Largest has what takes most of etcd's file system besides etcd, the largest first. It is set only if that is nearly full.
+	Largest []LargeFiles `json:"largest,omitempty"`
+	// Restorable has the snapshots on the node. They are looked for only if etcd does not run, or has started empty.
+	Restorable *FoundSnapshots `json:"restorable,omitempty"`
 }
+
+// LargeFiles is one file, or the files directly in a directory.
+type LargeFiles struct {
+	Path  string `json:"path"`
+	Files int    `json:"files"`
+	Size  int64  `json:"size"` // bytes on disk
+}
+
+// FoundSnapshots is the result of a search for etcd snapshots. Either field may be empty.
+type FoundSnapshots struct {
+	// Best is the newest one that is not known to be damaged or of another cluster.
+	Best *SnapshotFile `json:"best,omitempty"`
+	// Skipped has a few newer ones.
+	Skipped []SnapshotFile `json:"skipped,omitempty"`
+}
+
+// A SnapshotFile is a file that looks like a snapshot of etcd.
+type SnapshotFile struct {
+	Path     string        `json:"path"`
+	Saved    time.Time     `json:"saved"` // its mtime
+	State    SnapshotState `json:"state"`
+	Revision int64         `json:"revision,omitempty"`
+}
+
+// A SnapshotState is the result of verifying a snapshot. Its value completes "the file is".
+type SnapshotState string
+
+// The states.
+const (
+	SnapshotIntact     SnapshotState = "intact"
+	SnapshotUnverified SnapshotState = "not verified yet" // that would have taken too long
+	SnapshotDamaged    SnapshotState = "damaged"
+	SnapshotForeign    SnapshotState = "from another cluster"
+	SnapshotCompressed SnapshotState = "compressed"
+)
 
 // A Place is a folder and the file system that it is in.
 type Place struct {

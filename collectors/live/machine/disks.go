@@ -69,6 +69,12 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 		}
 	}
 	d.Emptied = s.emptied(n)
+	if data, ok := d.Data(); ok && isNearlyFull(data) {
+		d.Largest = inBackground(ctx, searchTime, func(ctx context.Context) []host.LargeFiles { return s.largestFiles(ctx, data) })
+	}
+	if mayNeedRestore(n, d) {
+		d.Restorable = inBackground(ctx, searchTime+verifyTime, s.findSnapshots)
+	}
 	if n.Service != nil && n.Service.Data != "" {
 		add(n.Service.Data, "the datastore")
 	}

@@ -1,12 +1,8 @@
 package restore
 
 import (
-	"bytes"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -17,9 +13,7 @@ import (
 // identity returns what shows that the snapshot is of this node's cluster. Neither a CA nor
 // an address does so alone: clusters may share the first, and a rebuilt one reuses the second.
 func (e Evidence) identity() (string, error) {
-	own, trusted := publicKeys(e.ClusterCA), publicKeys(e.Snapshot.CA)
-	comparable := len(own) > 0 && len(trusted) > 0
-	sameCA := comparable && slices.ContainsFunc(trusted, func(k []byte) bool { return bytes.Equal(k, own[0]) })
+	sameCA, comparable := e.Snapshot.HasCA(e.ClusterCA)
 	same, foreign, listed := false, false, false
 	note := func(match etcd.Match, members []etcdfile.Member) {
 		same, foreign = same || match == etcd.SameStore, foreign || match == etcd.OtherStore
@@ -46,14 +40,4 @@ func (e Evidence) identity() (string, error) {
 		members = append(members, m.PeerURLs...)
 	}
 	return "", fmt.Errorf("nothing shows that the snapshot is of this cluster; its members are %q", strings.Join(members, ","))
-}
-
-// publicKeys identifies the certificates of a bundle across renewals.
-func publicKeys(bundle []byte) (keys [][]byte) {
-	for block, rest := pem.Decode(bundle); block != nil; block, rest = pem.Decode(rest) {
-		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
-			keys = append(keys, c.RawSubjectPublicKeyInfo)
-		}
-	}
-	return keys
 }

@@ -95,6 +95,7 @@ func (x Situation) Edits() []checks.Remedy {
 
 // Step returns the step for one remedy, with the flags that ktriage needs here. It withholds nothing.
 func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
+	r, x.At = x.withFoundSnapshot(r)
 	s, ok := advice.Build(x.At, r)
 	if !ok || r == checks.ReadLogs && x.LogsRead {
 		return s, false

@@ -26,6 +26,18 @@ func Identify(ctx context.Context, path string) (db etcdfile.Identified, err err
 	return identifyFile(ctx, f)
 }
 
+// HasHeader reports whether a file begins as a bbolt database does.
+func HasHeader(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head := make([]byte, etcdfile.HeadSize)
+	n, _ := io.ReadFull(f, head) // a short file can still have it
+	return etcdfile.RoleOf("", head[:n]) == etcdfile.Database
+}
+
 func identifyFile(ctx context.Context, f *os.File) (db etcdfile.Identified, err error) {
 	s := newScan(keyspace.Options{Depth: 1})
 	s.identity = &db

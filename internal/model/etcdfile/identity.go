@@ -1,11 +1,37 @@
 package etcdfile
 
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/pem"
+	"slices"
+)
+
 // An Identity tells which Kubernetes cluster a database belongs to. A field is
 // empty if its object is absent or encrypted at rest.
 type Identity struct {
 	UID         string // of the kube-system Namespace
 	UIDRevision int64  // when that was last written
 	CA          []byte // PEM, from the ConfigMap kube-system/kube-root-ca.crt
+}
+
+// HasCA reports whether the database trusts the first certificate of a PEM file. isComparable is false if either has none.
+func (id Identity) HasCA(clusterCA []byte) (has, isComparable bool) {
+	own, trusted := publicKeys(clusterCA), publicKeys(id.CA)
+	if len(own) == 0 || len(trusted) == 0 {
+		return false, false
+	}
+	return slices.ContainsFunc(trusted, func(key []byte) bool { return bytes.Equal(key, own[0]) }), true
+}
+
+// publicKeys identifies the certificates of a bundle across renewals.
+func publicKeys(bundle []byte) (keys [][]byte) {
+	for block, rest := pem.Decode(bundle); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
+			keys = append(keys, c.RawSubjectPublicKeyInfo)
+		}
+	}
+	return keys
 }
 
 // Identified is a database's summary and identity.

@@ -1,0 +1,118 @@
+package machine
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/ktriage/ktriage/collectors/host"
+)
+
+// snapshotAt returns a snapshot with one object, which was written at a revision.
+func snapshotAt(t *testing.T, revision int64) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "db")
+	db, err := bolt.Open(file, 0o600, &bolt.Options{NoSync: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = db.Update(func(tx *bolt.Tx) error {
+		_, errMeta := tx.CreateBucket([]byte("meta"))
+		keys, errKeys := tx.CreateBucket([]byte("key"))
+		key := []byte{8: '_', 16: 0}
+		binary.BigEndian.PutUint64(key, uint64(revision))
+		value, err := proto.Marshal(&mvccpb.KeyValue{Key: []byte("/registry/pods/a/b"), ModRevision: revision, Value: []byte("{}")})
+		return errors.Join(errMeta, errKeys, err, keys.Put(key, value))
+	})
+	errClose := db.Close()
+	content, errRead := os.ReadFile(file)
+	if err := errors.Join(err, errClose, errRead); err != nil {
+		t.Fatal(err)
+	}
+	sum := sha256.Sum256(content)
+	return string(content) + string(sum[:])
+}
+
+func TestTheNewestIntactSnapshotIsFound(t *testing.T) {
+	old, recent := snapshotAt(t, 100), snapshotAt(t, 200)
+	const deep = "/srv/nfs/a/b/c/d/e/monday"
+	for name, tt := range map[string]struct {
+		files   [][2]string // the oldest first
+		best    string
+		skipped []host.SnapshotState
+	}{
+		"the newest": {files: [][2]string{{"/var/backups/etcd/1.db", old}, {"/root/before-upgrade", recent}}, best: "/root/before-upgrade"},
+		"the newest is cut short": {
+			files: [][2]string{{"/backup/etcd-1.db", old}, {"/backup/etcd-2.db", recent[:len(recent)-1000]}},
+			best:  "/backup/etcd-1.db", skipped: []host.SnapshotState{host.SnapshotDamaged},
+		},
+		"an old one was copied": {files: [][2]string{{"/backup/a.db", recent}, {"/root/copy.db", old}}, best: "/backup/a.db"},
+		"the newest is compressed": {
+			files: [][2]string{{"/backup/a.db", old}, {"/backup/etcd-2.db.gz", recent}},
+			best:  "/backup/a.db", skipped: []host.SnapshotState{host.SnapshotCompressed},
+		},
+		"the hostPath of a CronJob": {files: [][2]string{{"/opt/volumes/pvc-1_etcd/a/b/c", old}}, best: "/opt/volumes/pvc-1_etcd/a/b/c"},
+		"the script of a cron job": {
+			files: [][2]string{
+				{"/etc/cron.d/nightly", "0 2 * * * root /opt/save.sh"},
+				{"/opt/save.sh", "etcdctl snapshot save /srv/nfs/a/b/c/d/e/day-$(date +%F)"},
+				{deep, old},
+			},
+			best: deep,
+		},
+		"only the member's own database": {files: [][2]string{{"/var/lib/etcd/member/snap/db", recent}, {deep, old}}},
+	} {
+		files := map[string]string{}
+		for _, file := range tt.files {
+			files[file[0]] = file[1]
+		}
+		s := sourceWith(t, files)
+		for i, file := range tt.files {
+			saved := time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC)
+			if err := os.Chtimes(s.at(file[0]), saved, saved); err != nil {
+				t.Fatal(err)
+			}
+		}
+		found := s.findSnapshots(t.Context())
+		var best string
+		if found.Best != nil {
+			best = found.Best.Path
+		}
+		hasState := func(file host.SnapshotFile, state host.SnapshotState) bool { return file.State == state }
+		if best != tt.best || !slices.EqualFunc(found.Skipped, tt.skipped, hasState) {
+			t.Errorf("%s: got %q and the skipped %+v, want %q and %q", name, best, found.Skipped, tt.best, tt.skipped)
+		}
+	}
+}
+
+func TestTheLargestFilesAreNeverEtcdsOwn(t *testing.T) {
+	kib := func(n int) string { return strings.Repeat("x", n<<10) }
+	s := sourceWith(t, map[string]string{
+		"/var/lib/etcd/member/snap/db":   kib(900),
+		"/var/lib/etcd/member/wal/0.wal": kib(900),
+		"/var/lib/etcd/core.1":           kib(100),
+		"/var/lib/etcd/core.2":           kib(80),
+		"/var/lib/containerd/layer":      kib(900),
+		"/var/log/audit/1.log":           kib(200),
+		"/var/log/audit/2.log":           kib(200),
+		"/var/tmp/dump":                  kib(300),
+		"/var/tmp/note":                  kib(1),
+	})
+	var got []string
+	for _, large := range s.largestFiles(t.Context(), host.Place{Path: "/var/lib/etcd", Mount: "/var", Size: 4 << 20}) {
+		got = append(got, large.Path)
+	}
+	if want := []string{"/var/log/audit", "/var/tmp/dump", "/var/lib/etcd/core.1"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

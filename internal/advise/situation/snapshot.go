@@ -1,0 +1,62 @@
+package situation
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/command"
+)
+
+// withFoundSnapshot fills in the snapshot of a restore with the newest one on the finding's node. It returns any other
+// remedy unchanged, with the situation's own place.
+func (x Situation) withFoundSnapshot(r checks.Remedy) (checks.Remedy, command.Place) {
+	at := x.At
+	// A member that has only lost its quorum has newer data than any snapshot.
+	kind := x.Finding.Observation.Kind
+	hasSurvivor := kind == condition.QuorumLost || kind == condition.EtcdNoLeader
+	if r.Command != "{restore-runbook}" || hasSurvivor || at.Known["snapshot"] != "" || at.Known[etcd.StoreMark] != "" {
+		return r, at
+	}
+	view, found := x.snapshotsOn(at.Value("node"))
+	if found == nil {
+		return r, at
+	}
+	if best := found.Best; best != nil && command.Usable(best.Path) {
+		at.Known = maps.Clone(at.Known)
+		at.Known["snapshot"] = best.Path
+		age := checks.Span(max(0, view.At.Sub(best.Saved)))
+		r.Title = fmt.Sprintf("print the commands that restore the newest snapshot on this node, which was saved %s ago and is %s", age, best.State)
+	} else {
+		r.Title += "; ktriage found no usable snapshot on this node, so copy one from your backups"
+	}
+	var skipped []string
+	for _, file := range found.Skipped {
+		age := checks.Span(max(0, view.At.Sub(file.Saved)))
+		if !strings.ContainsAny(file.Path, "{}") { // a title is a template
+			skipped = append(skipped, fmt.Sprintf("%s (saved %s ago) is %s", file.Path, age, file.State))
+		}
+	}
+	if len(skipped) > 0 {
+		r.Title += "; the file " + strings.Join(skipped, ", and ")
+	}
+	return r, at
+}
+
+// snapshotsOn returns the view of a node, and the snapshots that it has found. Both are nil if it did not search.
+func (x Situation) snapshotsOn(node string) (*collectors.Snapshot, *host.FoundSnapshots) {
+	for _, view := range slices.Concat(x.NodeViews, []*collectors.Snapshot{x.Snapshot}) {
+		n, gap := host.Nodes.One(view)
+		disks, _ := host.Storage.One(view)
+		if gap == nil && n.Name == node && disks.Restorable != nil {
+			return view, disks.Restorable
+		}
+	}
+	return nil, nil
+}
