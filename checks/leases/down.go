@@ -141,6 +141,8 @@ func downUnseen(p *checks.Pass, e *leases.Elected, el election, gap *collectors.
 		p.Unknown(e.Self(), gap)
 	case el.fresh():
 		p.OK(e.Self(), "an instance is working: %s; its pods are not visible (%s)", el.short(), gap.Reason).Saw(leases.Leases, "lease", el.short(), "", "")
+	case gap.Reason == collectors.Timeout: // an instance that runs cannot renew its Lease at such an API server either
+		p.Unknown(e.Self(), gap)
 	case el.expired():
 		p.Critical(e.Self(), "no leader and no known healthy instance (pods: %s)", gap.Reason).Note(checks.NoteDetail, "%s", el.describeExpiry()).
 			Saw(leases.Leases, "lease", el.short(), "", "")

@@ -50,6 +50,8 @@ type breaker struct {
 	down map[string]*outage
 	up   map[string]bool // what answered, and has not been silent since
 	now  func() time.Time
+	// hasResumed says that a store has answered after it was taken for dead.
+	hasResumed bool
 }
 
 type outage struct {
@@ -118,6 +120,7 @@ func (b *breaker) answers(addr string, of service) {
 	if o == nil {
 		return
 	}
+	b.hasResumed = b.hasResumed || (of == itStore && o.silences[itStore] >= storeSilencesToOpen)
 	o.dials, o.silences[itself] = 0, 0
 	if of == itStore || o.silences[itStore] == 0 {
 		delete(b.down, addr)
@@ -149,4 +152,12 @@ func (b *breaker) fails(addr string, of service, f failure) {
 		delete(b.up, addr)
 	}
 	o.last, o.tried = f, b.now()
+}
+
+// Resumed reports whether the API server has served stored objects again, after such requests had timed out.
+// Repeating them may then succeed.
+func (s *Source) Resumed() bool {
+	s.breaker.mu.Lock()
+	defer s.breaker.mu.Unlock()
+	return s.breaker.hasResumed
 }

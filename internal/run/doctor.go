@@ -51,6 +51,8 @@ type Outcome struct {
 	NoData bool          // no check could be evaluated on a live cluster
 
 	reverts []Revert // only if the options list them
+	// beganInStall says that the first lists timed out, and that the API server has answered since.
+	beganInStall bool
 }
 
 // Doctor diagnoses one cluster. If input files are unreadable, it returns both an
@@ -63,7 +65,7 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 		}
 	}
 	err = Until(ctx, d.Wait, func() (done bool, err error) {
-		out, err = env.doctorOnce(ctx, d, baseline)
+		out, err = env.doctorDespiteStalls(ctx, d, baseline)
 		if err != nil {
 			return false, err
 		}
@@ -148,6 +150,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 		return Outcome{}, err
 	}
 	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep), reverts: reverts}
+	out.beganInStall = o.Live != nil && o.Live.Resumed() && lostLists(rep)
 	switch {
 	case rep.Upgrade != nil: // --fail-on critical must not pass a cluster that was never reached
 		out.NoData = o.Meta == nil && rep.Upgrade.From == "" && rep.Status == checks.Unknown

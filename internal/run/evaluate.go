@@ -17,6 +17,9 @@
 // state, such as a stopped process or an alarm, it waits only for the checks that could find a cause of it, and takes
 // no second sample (shortcut.go). Otherwise it reads the logs of its suspects while the window runs (prefetch.go).
 //
+// If the first lists time out and the API server answers later in the run, the diagnosis is repeated once. It is also
+// repeated over a whole period if etcd's disk stalls at short intervals (stall.go).
+//
 // The other requests wait for those first ones for at most 1.5 seconds, so that they do not use up the rate limit's burst.
 // After an early end, the checks that did not run do not count as passed, and their functions are unknown. Only the default
 // text report ends early. An explicit --window, --ssh, --probe, --deep, --wait, --baseline, captures and scheduled runs

@@ -324,6 +324,8 @@ func model() []section {
 			row(kinds{c.ProcessDown, c.ProcessRestarting}, with(leaseTrouble, c.LeaseHolderGone, c.NoLeader), component,
 				"the process that renews the lease is down", from(elected...), staysDown, unlogged),
 			row(kinds{c.LeaseRequestsFail}, kinds{c.LeaseRenewalSlow, c.LeaseNotRenewed}, component, "its Lease requests fail"),
+			row(kinds{c.APINotReady}, kinds{c.LeaseNotRenewed}, cluster, "Lease updates wait for etcd too",
+				causeHas(c.HealthCheck, "etcd"), sometimes),
 			row(kinds{c.LeaseHolderGone}, kinds{c.LeaseNotRenewed}, same, "the holder no longer exists"),
 			row(kinds{c.LeaseNotRenewed}, kinds{c.NoLeader, c.LeaseLost}, component, "the lease is not renewed"),
 			row(with(leaseTrouble, blocked, c.LeaseRequestsFail), with(restarts, c.ProcessDown), component,
