@@ -3,6 +3,7 @@ package controllers
 import (
 	_ "embed"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -55,6 +56,22 @@ func leads(held leases.Held, i cluster.Instance) bool {
 	return ok && i.Ready && l.Host() == i.Node && l.Fresh(held.At) && l.Renewed.After(i.Started)
 }
 
+// wasStoppedFromOutside reports whether the previous run ended as it does in a planned restart. Repeated kills do not count,
+// because a failing liveness probe causes those.
+func wasStoppedFromOutside(i cluster.Instance, now time.Time) bool {
+	wasKilled := i.LastExitCode == "137" && !strings.Contains(i.LastExit, "OOMKilled")
+	return timeline.RestartsOf(i, now).Orderly || (wasKilled && i.Restarts < timeline.Recurrent)
+}
+
+// controllersStart is how long a new leader may take to exit because it cannot start its controllers (heuristic).
+const controllersStart = 10 * time.Second
+
+// hasSteadyLeader reports whether one process has held the Lease for long enough to have started its controllers.
+func hasSteadyLeader(held leases.Held) bool {
+	l, ok := held.Of(string(condition.Controllers))
+	return ok && l.Holder != "" && l.Fresh(held.At) && !l.Acquired.IsZero() && l.Renewed.Sub(l.Acquired) >= controllersStart
+}
+
 // outage is how long an API server may take to come back after its manifest was changed (heuristic).
 const outage = time.Minute
 
@@ -86,6 +103,9 @@ func restarts(p *checks.Pass) {
 		history := timeline.RestartsOf(i, now).History()
 		if history.Repair == "" && leads(held, i) && exitedWithAPIServer(p, i) {
 			history.Repair = "the API server that it lost is back, and it leads again"
+		}
+		if history.Repair == "" && history.Resumed && wasStoppedFromOutside(i, now) && hasSteadyLeader(held) {
+			history.Repair = "a signal had stopped it, it is ready again, and the leader renews its Lease"
 		}
 		var v *checks.Verdict
 		switch {

@@ -37,9 +37,15 @@ type Restarts struct {
 // RestartsOf reads the status of a control-plane pod.
 func RestartsOf(i cluster.Instance, now time.Time) Restarts {
 	return Restarts{
-		Count: int(i.Restarts), Exited: i.LastExited, Ran: i.LastRan, Orderly: i.LastExitCode == "0" || i.LastExitCode == "143",
+		Count: int(i.Restarts), Exited: i.LastExited, Ran: i.LastRan, Orderly: wasStopped(i),
 		Started: i.Started, Failing: i.ReportedUnready(), Now: now,
 	}
+}
+
+// wasStopped reports whether the previous run ended as it does on SIGTERM. The controller manager does not handle that signal,
+// and the Go runtime then exits with 2 if it is PID 1.
+func wasStopped(i cluster.Instance) bool {
+	return i.LastExitCode == "0" || i.LastExitCode == "143" || (i.LastExitCode == "2" && i.Role == cluster.RoleControllers)
 }
 
 // History dates the exits. They have ended once the process is healthy and has outlasted its crash loop.
