@@ -1,0 +1,12 @@
+title: An uninstalled network plugin left its configuration behind
+procedure: >
+  The operator tried Cilium and uninstalled it. Its file sorts before that of the working plugin.
+source: https://docs.cilium.io/en/stable/network/kubernetes/configuration/
+nodes: 1
+repairable: true
+conditions:
+  nodes: [1, 3]
+run:
+  - node: all
+    script: |
+      echo '{"cniVersion": "0.3.1", "name": "cilium", "plugins": [{"type": "cilium-cni"}]}' > /etc/cni/net.d/05-cilium.conflist
