@@ -23,6 +23,8 @@ var (
 	describedEvent = lazyregexp.New(`^(Normal|Warning)\s+(\S+)\s+` + eventAgeCell + `\s+(?:([a-z][^\s,]*)(?:, \S+)?\s+)?(.+)`)
 	// Before Kubernetes 1.8: first seen, last seen, count, source, subobject, type, reason, message.
 	describedOldEvent = lazyregexp.New(`^` + ageCell + `\s+` + ageCell + `\s+(\d+)\s+\{?([\w-]+).*?\s(Normal|Warning)\s+(\S+)\s+(.+)`)
+	// Type, reason, source and message of a row that has lost its age, or whose message begins on the next line.
+	describedBareEvent = lazyregexp.New(`^(Normal|Warning)\s+([A-Z]\w+)\s+([a-z][^\s,]*)(?:\s{2,}(.+))?$`)
 	// Type, status, up to two times, reason, message.
 	describedCondition = lazyregexp.New(`^([A-Z]\w+)\s+(True|False|Unknown)` + describedTime + describedTime + `(?:\s+(\S+)\s*(.*))?$`)
 	describedField     = lazyregexp.New(`^([A-Z][\w .-]{0,40}):(?:\s+(.*))?$|^([a-z][a-z\d-]*):$`)
@@ -184,6 +186,9 @@ func matchEvent(line string) []string {
 	if m := describedOldEvent().FindStringSubmatch(line); m != nil {
 		return []string{line, m[5], m[6], m[2], m[3], m[1], m[4], m[7]}
 	}
+	if m := describedBareEvent().FindStringSubmatch(line); m != nil {
+		return []string{line, m[1], m[2], "", "", "", m[3], m[4]}
+	}
 	return describedEvent().FindStringSubmatch(line)
 }
 
@@ -192,7 +197,7 @@ func matchEvent(line string) []string {
 func (m *message) continueWith(line string) bool {
 	open := !strings.HasSuffix(m.Text, ".") && (!m.fromScheduler() || line[0] < 'A' || line[0] > 'Z' || strings.HasPrefix(line, "Insufficient"))
 	if open = open && m.Level == logline.Warning; open {
-		m.Text = clipMessage(m.Text + " " + line)
+		m.Text = clipMessage(strings.TrimSpace(m.Text + " " + line))
 	}
 	return open
 }
@@ -390,7 +395,8 @@ func (e *Evidence) addDescribedPod(in *input, ref objectRef, d *description) err
 }
 
 func (e *Evidence) addDescribedNode(in *input, ref objectRef, d *description) error {
-	if !slices.ContainsFunc(d.conditions, func(c describedStatus) bool { return c.Type == "Ready" }) {
+	hasReadiness := slices.ContainsFunc(d.conditions, func(c describedStatus) bool { return c.Type == "Ready" })
+	if !hasReadiness && (!ref.named() || len(d.taints()) == 0) {
 		return nil
 	}
 	if !ref.named() {

@@ -99,7 +99,9 @@ func phaseEntry(s *logline.State) (id string, entities map[string]string) {
 		return "status-csr-pending", map[string]string{"signer": s.Signer}
 	case !s.PodRow, oneOf(reason, "Pending", "ContainerCreating") && s.Age >= 0 && s.Age < startingPod:
 		return "", nil
-	case oneOf(reason, "Pending", "ContainerCreating", "CreateContainerError", "CreateContainerConfigError"):
+	case reason == "Pending":
+		return "status-pending", nil
+	case oneOf(reason, "ContainerCreating", "CreateContainerError", "CreateContainerConfigError"):
 		return "status-not-starting", map[string]string{"state": reason}
 	case strings.HasSuffix(reason, "HookError"), oneOf(reason, "InvalidImageName", "ErrImageNeverPull",
 		"ImageInspectError", "ContainerStatusUnknown", "Unknown", "NodeLost", "DeadlineExceeded", "Failed"):
