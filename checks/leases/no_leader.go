@@ -14,6 +14,9 @@ func NoLeaderNeeds(e *leases.Elected) []collectors.Any {
 	return []collectors.Any{leases.Leases, e.Claims, e.Instances}
 }
 
+// HolderKey is the attribute with the host name of a process that has taken a component's lease. In a pod, that is the pod's name.
+const HolderKey condition.Key = "lease-holder"
+
 // NoLeader judges whether somebody leads a component: by its lease, and where
 // that is not known by what the instances say of themselves.
 func NoLeader(p *checks.Pass, e *leases.Elected) {
@@ -34,7 +37,7 @@ func NoLeader(p *checks.Pass, e *leases.Elected) {
 	if taken(p, e, el, votes) {
 		p.Warn(e.Self(), "lease %s is held by another process, %s", el.lease.ID(), el.lease.Holder).
 			Note(checks.NoteReason, "ktriage asked %s, and found none that claims leadership", checks.Count(votes.asked, "replica")).
-			Saw(leases.Leases, "holder", el.lease.Holder, "", "").Observes(condition.LeaseTaken).
+			Saw(leases.Leases, "holder", el.lease.Holder, "", "").Observes(condition.LeaseTaken).With(HolderKey, el.lease.Host()).
 			OnlyRemedy(checks.Remedy{
 				Title:   "identify the lease's holder; a second scheduler or controller manager needs its own lease name",
 				Command: "kubectl -n kube-system get lease {component} -o yaml --show-managed-fields",

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
@@ -40,22 +39,29 @@ func reportOrphaned(p *checks.Pass, e *leases.Elected, el election, why string) 
 		Note(checks.NoteReason, "%s", why).WithEffect("no replica can lead until the Lease expires").
 		Saw(leases.Leases, "holder", l.Holder, "", "").
 		SawAmount(leases.Leases, "renewed", checks.SpanOf(age).As("%s ago", ago(age)), ageOf(usual), leaseSource).
-		Observes(condition.LeaseOrphaned).OnlyRemedy(release(l))
+		Observes(condition.LeaseOrphaned).OnlyRemedy(shorten(p, e, l))
 	timeline.Since(v, el.held.At.Add(-age))
 }
 
-// release returns the step that frees a lease. A candidate takes one without a holder at once, and writes its own duration
-// (client-go, tools/leaderelection, tryAcquireOrRenew). The patch fails if the lease was renewed or acquired since.
-func release(l leases.Lease) checks.Remedy {
+// shorten returns the step that lets a lease expire. A candidate waits for the lease's duration from when it sees a change
+// (client-go, tools/leaderelection, tryAcquireOrRenew). A holder that still runs can renew it meanwhile.
+func shorten(p *checks.Pass, e *leases.Elected, l leases.Lease) checks.Remedy {
+	duration := usual
+	replicas, _ := checks.All(p, e.Instances)
+	for _, replica := range replicas { // the next holder writes its own, which must not look like a revert of the edit
+		if own, err := time.ParseDuration(replica.Value.Flags["leader-elect-lease-duration"]); err == nil && own >= time.Second && own < worthWaiting {
+			duration = own
+		}
+	}
 	r := checks.Remedy{
-		Title:  "clear the Lease's holderIdentity, so that a replica acquires it",
-		Unless: "the holder still runs elsewhere, because two replicas would then lead",
-		Risk:   checks.Disruptive, Effect: effect.Unrelated, Cost: effect.Cost{GivesUp: "the present holder's claim on the Lease"},
+		Title:  "shorten the Lease to " + ago(duration) + ", so that a replica acquires it",
+		Unless: "the holder still runs elsewhere, and is meant to renew it so rarely",
+		Risk:   checks.Disruptive, Effect: effect.Unrelated,
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the present holder's claim on the Lease"},
 	}
 	if command.Usable(l.Namespace) && command.Usable(l.Name) {
-		patch := fmt.Sprintf(`[{"op":"test","path":"/spec/renewTime","value":%q},{"op":"replace","path":"/spec/holderIdentity","value":""}]`,
-			l.Renewed.UTC().Format(metav1.RFC3339Micro))
-		r.Command = fmt.Sprintf("kubectl -n %s patch lease %s --type=json -p %s", command.Quote(l.Namespace), command.Quote(l.Name), command.Quote(patch))
+		change := edit.Change{Op: edit.Set, Name: "spec.leaseDurationSeconds", Value: fmt.Sprint(int(duration.Seconds()))}
+		r.Action = &edit.Object{Resource: "lease", Namespace: l.Namespace, Name: l.Name, Changes: []edit.Change{change}}
 	}
 	return r
 }

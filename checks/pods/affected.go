@@ -20,7 +20,7 @@ func unschedulableWorkloads(p *checks.Pass, groups []pods.Group) []string {
 	waiting, _ := checks.One(p, pods.Waiting)
 	found := map[string]bool{}
 	for _, w := range waiting.Pods {
-		isInGroups := slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key == w.Key })
+		isInGroups := slices.ContainsFunc(groups, func(g pods.Group) bool { return g.Key == w.Key && g.Cohort == w.Cohort })
 		if isInGroups && w.Cause == pods.Unschedulable && waiting.At.Sub(w.Since) >= brief {
 			found[fmt.Sprintf("%s (%s)", workloadName(w), w.Key)] = true
 		}
@@ -42,7 +42,7 @@ func markCause(p *checks.Pass, v *checks.Verdict, g pods.Group) {
 	waiting, _ := checks.One(p, pods.Waiting)
 	workloads := map[string]bool{}
 	for _, w := range waiting.Pods {
-		isInGroup := w.Cause == g.Cause && w.Key == g.Key && slices.Contains(g.Namespaces, w.Namespace)
+		isInGroup := w.Cause == g.Cause && w.Key == g.Key && w.Cohort == g.Cohort && slices.Contains(g.Namespaces, w.Namespace)
 		if w.Owner.Kind == "Deployment" { // several groups can have the same key
 			isInGroup = isInGroup && slices.Contains(g.Deployments, w.Namespace+"/"+w.Owner.Name)
 		}

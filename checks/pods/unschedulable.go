@@ -22,7 +22,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -94,13 +96,14 @@ func unschedulable(p *checks.Pass) {
 	for i, cause := range causes {
 		target := pods.All
 		if i > 0 {
-			target = collectors.Target{Component: collectors.Pods, Name: "unschedulable-" + string(cause.kind)}
+			target = collectors.Target{Component: collectors.Pods, Name: "unschedulable-" + cause.name}
 		}
 		v := reportUnschedulable(p, target, cause.groups)
 		if i > 0 {
 			v.Formerly = []collectors.Target{pods.All}
 		}
 		if len(causes) > 1 {
+			v.With(identity.Constraint, string(cause.kind)+" "+digest(cause.cohort))
 			for _, g := range cause.groups {
 				v.With(pending.SchedulerReason, g.Key)
 			}
@@ -113,31 +116,6 @@ func podsIn(groups []pods.Group) (n int) {
 		n += g.Count
 	}
 	return n
-}
-
-// A commonCause is the groups whose deciding reasons are of one kind.
-type commonCause struct {
-	kind   pods.Kind
-	groups []pods.Group
-}
-
-// byCause divides sorted groups by their cause. Those that are still in their grace period stay with the first.
-func byCause(p *checks.Pass, groups []pods.Group) (causes []commonCause) {
-	explained := slices.Clone(groups)
-	explain(p, explained)
-	for i, g := range groups {
-		kind := explained[i].Reasons[0].Kind
-		if i > 0 && (g.Key == groups[0].Key || placementGrace(p, g).Waiting()) {
-			kind = causes[0].kind
-		}
-		n := slices.IndexFunc(causes, func(cause commonCause) bool { return cause.kind == kind })
-		if n < 0 {
-			n = len(causes)
-			causes = append(causes, commonCause{kind: kind})
-		}
-		causes[n].groups = append(causes[n].groups, g)
-	}
-	return causes
 }
 
 // reportUnschedulable makes the finding of some groups. The first of them heads it.
@@ -168,6 +146,9 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(head.Oldest), checks.SpanOf(grace.Wait), firmSource).
 		Number("pods", float64(n)).Number("oldest", head.Oldest.Seconds())
 	waitersOf(head).Cover(v)
+	if world, _ := checks.One(p, placement.Seen); waitersOf(head).EveryNodeClosed && waits == "" && pending.IsClosedToAll(world) {
+		v.Flag(condition.ClusterWide).Flag(function.Schedule.Stopped())
+	}
 	markCause(p, v, groups[0])
 	if head.Undated > 0 && grace.Waiting() {
 		v.Flag(condition.TooYoung).Note(checks.NoteCaveat, "a node autoscaler is at work and may add a node; the input does not show how long the pod has waited")

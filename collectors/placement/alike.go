@@ -3,6 +3,7 @@ package placement
 import (
 	"crypto/sha256"
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,7 +15,9 @@ import (
 // kept as one, where nothing but their names, places and labels tells them apart.
 func (w *World) addPod(p *corev1.Pod) {
 	c := &w.Cluster
-	if p.Spec.NodeName == "" || p.DeletionTimestamp != nil || len(p.Spec.Volumes)+len(p.Spec.ResourceClaims) > 0 {
+	isAttached := func(v corev1.Volume) bool { return attached(v.VolumeSource) }
+	hasOwnClaims := slices.ContainsFunc(p.Spec.Volumes, isAttached) || len(p.Spec.ResourceClaims) > 0
+	if p.Spec.NodeName == "" || p.DeletionTimestamp != nil || hasOwnClaims {
 		w.share(p)
 		c.Pods = append(c.Pods, p)
 		return
@@ -73,18 +76,13 @@ func (w *World) share(p *corev1.Pod) {
 	st.ContainerStatuses, st.InitContainerStatuses = first.Status.ContainerStatuses, first.Status.InitContainerStatuses
 }
 
-// common takes from a pod on a node what is its own, and what no longer matters as it
-// has its place.
+// common takes from a pod on a node what is its own. It keeps the constraints that a replacement would have.
 func common(p *corev1.Pod) {
 	p.Name, p.UID, p.Labels, p.CreationTimestamp = "", "", nil, metav1.Time{}
 	s, st := &p.Spec, &p.Status
-	s.NodeName, s.NodeSelector, s.Tolerations, s.TopologySpreadConstraints = "", nil, nil, nil
-	if s.Affinity != nil {
-		if s.Affinity.PodAntiAffinity == nil {
-			s.Affinity = nil
-		} else {
-			s.Affinity = &corev1.Affinity{PodAntiAffinity: s.Affinity.PodAntiAffinity}
-		}
+	s.NodeName = ""
+	if owner := metav1.GetControllerOfNoCopy(p); owner != nil && owner.Kind == "DaemonSet" && s.Affinity != nil {
+		s.Affinity = &corev1.Affinity{PodAntiAffinity: s.Affinity.PodAntiAffinity} // its node affinity names its node
 	}
 	st.StartTime, st.NominatedNodeName = nil, ""
 	var resizes []corev1.PodCondition

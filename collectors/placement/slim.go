@@ -3,6 +3,8 @@ package placement
 import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/fit"
 )
 
 // slim copies of a pod what bears on its own place and on those of others. Of a
@@ -30,8 +32,17 @@ func slim(p *corev1.Pod) *corev1.Pod {
 	}
 	out.Generation = p.Generation
 	for _, v := range s.Volumes {
-		if attached(v.VolumeSource) {
+		switch {
+		case attached(v.VolumeSource), v.EmptyDir != nil:
 			out.Spec.Volumes = append(out.Spec.Volumes, v)
+		case v.HostPath != nil:
+			v.HostPath = new(corev1.HostPathVolumeSource)
+			out.Spec.Volumes = append(out.Spec.Volumes, v)
+		}
+	}
+	for _, key := range []string{fit.SafeToEvict, fit.DoNotDisrupt} {
+		if value, ok := p.Annotations[key]; ok {
+			metav1.SetMetaDataAnnotation(&out.ObjectMeta, key, value)
 		}
 	}
 	for _, c := range st.Conditions {

@@ -42,6 +42,9 @@ const (
 	unnamedTaint = "untolerated taint(s)" // of the newest schedulers, and the oldest
 )
 
+// MatchesNoNode is the detail of a node selector that is known to match no node.
+const MatchesNoNode = "no node matches it"
+
 // Mismatch words the reason of a node that a node selector or a node affinity rules out.
 func Mismatch(t fit.Term) string {
 	if t.Of == "nodeSelector" {
@@ -106,7 +109,7 @@ func (c Constraints) nameTerm(r *Reason, nodes, selected []*corev1.Node, labelle
 	case whole && c.Affinity == nil, labelled && len(selected) == 0:
 		r.Text = Mismatch(fit.Term{Of: "nodeSelector", Expression: c.Selector.String()})
 		if labelled && len(selected) == 0 {
-			r.Detail = "no node matches it"
+			r.Detail = MatchesNoNode
 		}
 	default:
 		r.Detail = "its node selector is " + c.Selector.String()
@@ -130,6 +133,18 @@ func (c Constraints) nameTaints(r *Reason, taints []nodes.Taint, all []*corev1.N
 	if controlPlane > 0 && controlPlane < r.Nodes {
 		r.Nodes -= controlPlane
 		taints = slices.DeleteFunc(slices.Clone(taints), func(t nodes.Taint) bool { return reserved(t.Taint) })
+	}
+	tainted := 0
+	var shown []string
+	for _, t := range taints {
+		if t.Keeps(c.Tolerations) && t.Key != corev1.TaintNodeUnschedulable {
+			tainted += t.Nodes
+			shown = append(shown, t.ToString())
+		}
+	}
+	if all == nil && tainted > 0 && tainted < r.Nodes { // the other nodes may have other taints
+		r.Detail = "the input shows the taint " + strings.Join(shown[:min(len(shown), most)], ", ")
+		return
 	}
 	for _, t := range taints {
 		if t.Keeps(c.Tolerations) && t.Key != corev1.TaintNodeUnschedulable && !slices.Contains(names, t.String()) { // a cordon is a reason of its own

@@ -54,6 +54,8 @@ type Group struct {
 	Namespaces              []string      // of the pods; the first few
 	Newest                  time.Duration // how long the last of them has waited
 	Deployments             []string      // namespace/name of those whose pods are among the unschedulable; the first few
+	// Cohort is what unschedulable pods ask for in vain, if that is their own fault: a selector, or a request that no node could meet.
+	Cohort string
 	// Earlier is set if every node is now tainted, cordoned or down, but these pods were unschedulable before that.
 	Earlier bool
 
@@ -156,6 +158,7 @@ func (c *counter) add(p *corev1.Pod) {
 	}
 	k := groupKey{cause: string(g.Cause) + "\x00" + g.Key}
 	if cohort, ok := cohort(p, g); ok {
+		g.Cohort = cohort
 		k.cause, k.age = k.cause+"\x00"+cohort, bits.Len64(uint64(age/waveGap))
 	} else if g.Earlier = g.Cause == Unschedulable && wasRefusedEarlier(p); g.Earlier {
 		k.cause += "\x00earlier"
@@ -191,8 +194,13 @@ func cohort(p *corev1.Pod, g Group) (string, bool) {
 	if a := p.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		selects = a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	}
+	if g.oversize {
+		name := corev1.ResourceName(strings.TrimPrefix(g.Key, "insufficient "))
+		request := constraintsOf(p).Requests[name]
+		return string(name) + "=" + request.String(), true
+	}
 	if g.Reasons[0].Kind != Placement || slices.ContainsFunc(p.OwnerReferences, isDaemonSet) { // which pins each pod to its node
-		return fmt.Sprint(g.oversize), true
+		return "", true
 	}
 	return fmt.Sprint(p.Spec.NodeSelector, selects.String()), true
 }

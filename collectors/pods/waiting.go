@@ -26,7 +26,7 @@ type Waiter struct {
 	UID             string
 	Labels          map[string]string
 	Cause           Cause
-	Key             string    // as in Group
+	Key, Cohort     string    // as in Group
 	Since           time.Time // when it began to wait for that
 	Created         time.Time
 	Deleting        bool
@@ -134,6 +134,7 @@ func waiter(p *corev1.Pod, now time.Time) Waiter {
 		Deleting: p.DeletionTimestamp != nil, Owner: OwnerOf(p), Scheduler: schedulerName(p), Node: p.Spec.NodeName,
 		Nominated: p.Status.NominatedNodeName, Claims: len(p.Spec.ResourceClaims) > 0, Undated: since.IsZero() || objects.Undated(p),
 	}
+	w.Cohort, _ = cohort(p, g)
 	if d := p.DeletionTimestamp; d != nil {
 		w.Since = d.Time // it stands for the end of the grace period
 		if g := p.DeletionGracePeriodSeconds; g != nil {

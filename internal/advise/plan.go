@@ -82,6 +82,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	result.Options, result.Next = p.withNextLook(slices.Clone(r.steps))
 	p.choose(&result)
 	result.Candidates = p.explain(r, result.Steps)
+	result.Steps = p.withRetry(result.Steps)
 	result.NoRepair = p.whyNoRepair(result)
 	if p.subject.IsLeftToProvider(problem) {
 		result.LeftTo = p.subject.At.Kind.Keeper()

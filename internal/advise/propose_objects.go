@@ -139,6 +139,9 @@ func (p planner) proposeUndo(r *ranking, o origin.Origin, grounds advice.Grounds
 		r.decline(grounds, step, objection)
 		return false
 	}
+	if best, _ := r.bestRepair(); wakesController(best) { // the workload can comply, so the rule is only the second choice
+		grounds.Basis = advice.OfCheck
+	}
 	r.promote(grounds, p.coverRevert(step)...)
 	return true
 }
@@ -237,6 +240,9 @@ func changesKind(s advice.Step, kind string) bool {
 	resource := s.Line.Kubectl.Resource
 	if o, isObject := s.Action.(*edit.Object); isObject {
 		resource = o.Resource
+	}
+	if _, isOfNodes := s.Action.(*edit.Nodes); isOfNodes {
+		resource = "nodes"
 	}
 	return isRepair(s) && s.CanBePasted() && strings.HasPrefix(resource, strings.ToLower(kind))
 }

@@ -109,6 +109,8 @@ var clusterCommands = []struct {
 	{line: "fix revert", codes: [3]int{4, 4, 4}},
 	{line: "fix nodes a b --remove spec.unschedulable", codes: [3]int{4, 4, 4}},
 	{line: "fix restart-workload deployment/web", codes: [3]int{4, 4, 4}},
+	{line: "fix evict web-1", codes: [3]int{4, 4, 4}},
+	{line: "fix retry-workloads", codes: [3]int{4, 4, 4}},
 	{line: "fix rbac-defaults", codes: [3]int{4, 4, 4}},
 	{line: "fix throttle app --verbs list --resource pods", codes: [3]int{4, 4, 4}},
 }

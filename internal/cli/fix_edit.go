@@ -32,6 +32,8 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixObject(),
 		a.fixNodes(),
 		a.fixRestartWorkload(),
+		a.fixEvict(),
+		a.fixRetryWorkloads(),
 		a.fixRBACDefaults(),
 		a.fixThrottle(),
 		a.fixCABundle(),

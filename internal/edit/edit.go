@@ -52,6 +52,8 @@ type Object struct {
 	Changes         []Change
 	// Owner is not part of the command. A step with one needs a decision, and says where else to make the change.
 	Owner Owner
+	// IsOfRejectedPods says that the edit makes a workload's pods pass admission. It is not part of the command.
+	IsOfRejectedPods bool
 	// Revert is set if the edit takes a change back.
 	Revert *Revert
 }

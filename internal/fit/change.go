@@ -97,6 +97,8 @@ type Edit struct {
 	// Pods are to be moved or stopped; Breaks are the disruption budgets against it.
 	Pods   []Ref `json:"pods,omitempty"`
 	Breaks []Ref `json:"breaks,omitempty"`
+	// Moves says that the pods can be evicted without a loss, and that their replacements fit on other nodes.
+	Moves bool `json:"moves,omitempty"`
 	// Self: the scheduler does it by itself, by preemption.
 	Self bool `json:"self,omitempty"`
 	// Node is where a volume to be created has to be usable, empty for anywhere.

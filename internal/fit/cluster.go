@@ -81,7 +81,7 @@ type Cluster struct {
 // Alike are pods on nodes that differ in nothing but what Placed tells. Of a large
 // cluster they take a fiftieth of the memory that whole pods would.
 type Alike struct {
-	Pod  *v1.Pod // stands for all; it has neither volumes nor claims that are its own
+	Pod  *v1.Pod // stands for all; it has no claims
 	Each []Placed
 }
 

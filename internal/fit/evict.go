@@ -37,7 +37,8 @@ func (s *search) byEviction(begin variant) {
 		text += ", as the scheduler will do by itself"
 		cost = 1.5
 	}
-	v := begin.with(edit{Edit: Edit{Kind: EvictPods, Object: Ref{Kind: Nodes, Name: e.node.node.Name}, Pods: podRefs(e.victims), Breaks: budgets, Self: self},
+	v := begin.with(edit{Edit: Edit{Kind: EvictPods, Object: Ref{Kind: Nodes, Name: e.node.node.Name}, Pods: podRefs(e.victims), Breaks: budgets, Self: self,
+		Moves: !self && begin.model.canMove(e.victims)},
 		text: text, cost: cost, harm: Disrupts, do: stopped(e.victims)})
 	v.node = e.node.node.Name
 	s.offer(v)

@@ -58,6 +58,11 @@ func (n *Nearest) String() string {
 // Released returns the nearest volume and its former claim, if only that stale claimRef keeps it from binding.
 func (n *Nearest) Released() (volume string, former *v1.ObjectReference) { return n.name, n.released }
 
+// CanBind reports whether a volume is free for a claim and matches it, apart from node affinity.
+func CanBind(c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) bool {
+	return unavailable(c, v) == "" && len(mismatches(c, v)) == 0
+}
+
 // unavailable says why a volume is not free for a claim, or returns "".
 func unavailable(c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) string {
 	switch r := v.Spec.ClaimRef; {

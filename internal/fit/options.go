@@ -410,7 +410,7 @@ func (v variant) stopPods(kind ChangeKind, pods []*podInfo, what string) []edit 
 		}
 	}
 	budgets := v.model.budgetsAgainst(pods)
-	return []edit{{Edit: Edit{Kind: kind, Object: pods[0].ref(), Pods: podRefs(pods), Breaks: budgets}, harm: Disrupts,
+	return []edit{{Edit: Edit{Kind: kind, Object: pods[0].ref(), Pods: podRefs(pods), Breaks: budgets, Moves: v.model.canMove(pods)}, harm: Disrupts,
 		cost: 7 + float64(len(pods)) + 4*float64(len(budgets)), text: fmt.Sprintf("%s by moving %s%s", what, names(podRefs(pods)), breaking(budgets)), do: stopped(pods)}}
 }
 
@@ -431,8 +431,8 @@ func comesBack(p *v1.Pod) bool {
 // empty the node.
 const mostMoved = 20
 
-// roomOptions moves the fewest pods by which enough of a resource is free: one that
-// has just enough, or else those that have most, the least important first.
+// roomOptions moves the fewest pods by which enough of a resource is free: one that has just enough, or else those that
+// have most. It takes only pods that can move without a loss, the least important first.
 func (v variant) roomOptions(node string, s *Shortage) []edit {
 	i, ok := v.model.byName[node]
 	if !ok || s.Name != string(v1.ResourcePods) && s.Requested > s.Allocatable {
@@ -441,30 +441,42 @@ func (v variant) roomOptions(node string, s *Shortage) []edit {
 	has := func(p *podInfo) int64 { return Resident{p}.Requests(s.Name) }
 	var pods []*podInfo
 	for _, p := range v.model.nodes[i].pods {
-		if has(p) > 0 && !comesBack(p.pod) && p.priority < systemCritical && p.pod.Namespace != metav1.NamespaceSystem {
+		if has(p) > 0 && p.priority < systemCritical && p.pod.Namespace != metav1.NamespaceSystem && v.model.canMove([]*podInfo{p}) {
 			pods = append(pods, p)
 		}
 	}
-	slices.SortStableFunc(pods, func(a, b *podInfo) int {
-		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(has(a), has(b)))
-	})
-	if j := slices.IndexFunc(pods, func(p *podInfo) bool { return has(p) >= s.ShortBy }); j >= 0 {
-		pods = pods[j : j+1]
-	} else {
-		slices.SortStableFunc(pods, func(a, b *podInfo) int {
-			return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(has(b), has(a)))
-		})
-		var sum int64
-		j := 0
-		for ; j < len(pods) && sum < s.ShortBy; j++ {
-			sum += has(pods[j])
-		}
-		if sum < s.ShortBy {
-			return nil
-		}
-		if pods = pods[:j]; j > mostMoved {
-			return nil
+	downtime := map[*podInfo]int{}
+	for _, p := range pods {
+		if v.model.isOnlyReplica(p) {
+			downtime[p] = 1
 		}
 	}
-	return v.stopPods(EvictPods, pods, fmt.Sprintf("make room for %s on node %s", s.Name, node))
+	slices.SortStableFunc(pods, func(a, b *podInfo) int {
+		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(downtime[a], downtime[b]), cmp.Compare(has(a), has(b)))
+	})
+	what := fmt.Sprintf("make room for %s on node %s", s.Name, node)
+	// The replacement of a pod that is no larger than the free room could come back to the node.
+	for _, least := range []int64{max(s.ShortBy, s.Free+1), s.ShortBy} {
+		if j := slices.IndexFunc(pods, func(p *podInfo) bool { return has(p) >= least }); j >= 0 {
+			return v.stopPods(EvictPods, pods[j:j+1], what)
+		}
+	}
+	slices.SortStableFunc(pods, func(a, b *podInfo) int {
+		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(has(b), has(a)))
+	})
+	var moved []*podInfo
+	var freed int64
+	for _, p := range pods {
+		if len(moved) == mostMoved {
+			break
+		}
+		if more := append(slices.Clip(moved), p); v.model.canMove(more) {
+			moved = more
+			freed += has(p)
+		}
+		if freed >= s.ShortBy {
+			return v.stopPods(EvictPods, moved, what)
+		}
+	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
 
@@ -118,6 +119,9 @@ func (s Site) plan(problemID string, repair Repair) (plan Plan, route command.Ro
 		plan.Steps = append(plan.Steps, repair.First+i)
 		for _, args := range commands {
 			route = route.Join(args.Route())
+			if args.Is("fix", edit.RetryCommand) { // it is added as soon as a pod is rejected, and changes no setting
+				continue
+			}
 			fmt.Fprintf(digest, "%q %q\n", s.Connection.Strip(args).WithoutRoute(), step.Nodes)
 		}
 	}

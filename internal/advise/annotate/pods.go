@@ -17,6 +17,7 @@ func WithPodSteps(r judge.Result, t *trace.Tracer) judge.Result {
 	r.Findings = slices.Clone(r.Findings)
 	for i := range r.Findings {
 		addStepsForRejectedPods(&r.Findings[i], r.Pending, t)
+		addStepForIntruder(&r.Findings[i], t.PodsNamed)
 	}
 	for _, p := range r.Diagnosis.Problems {
 		if root := r.IndexOf(p.Root); root >= 0 {
@@ -34,7 +35,7 @@ func addStepsForRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tr
 	if !found {
 		return
 	}
-	if repairs := slices.DeleteFunc(redact.Value(t.Advise(group).Admit()), isRedacted); len(repairs) > 0 {
+	if repairs := slices.DeleteFunc(redact.Value(adviseAll(group, table, t).Admit()), isRedacted); len(repairs) > 0 {
 		// The check's own steps only look for what these repair.
 		setRemedies(f, f.Remedies, repairs)
 	}
@@ -50,10 +51,21 @@ func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pendi
 	if !found {
 		return
 	}
-	steps := redact.Value(t.Advise(group).Steps())
+	steps := redact.Value(adviseAll(group, table, t).Steps())
 	if len(steps) > 0 && !slices.ContainsFunc(steps, isRedacted) {
 		setRemedies(root, steps)
 	}
+}
+
+// adviseAll returns a group with its changes. If the first repairs one workload, it covers the others with that cause too.
+func adviseAll(group pending.Group, table pending.Table, t *trace.Tracer) pending.Group {
+	group = t.Advise(group)
+	if group.EditsOnlyItsWorkload() {
+		for _, peer := range table.Peers(group) {
+			group = group.Cover(t.Advise(peer))
+		}
+	}
+	return group
 }
 
 // isRedacted reports whether a remedy would write a stand-in to the cluster.

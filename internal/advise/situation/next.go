@@ -104,7 +104,8 @@ func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, b
 	}
 	_, unlisted := cluster.NodeSummary.One(x.Snapshot)
 	onNode := func(c diagnose.Candidate) bool { // the way to etcd leads through the API server
-		return c.Probe == diagnose.ProbeNode || c.Probe == diagnose.ProbeEtcd && unlisted != nil && !x.At.EtcdReached
+		isInKubeconfig := c.Kind == condition.EndpointWrong && (c.Entity.Program == condition.Controllers || c.Entity.Program == condition.Scheduler)
+		return isInKubeconfig || c.Probe == diagnose.ProbeNode || c.Probe == diagnose.ProbeEtcd && unlisted != nil && !x.At.EtcdReached
 	}
 	if !next.Place.OnNode() && !slices.ContainsFunc(d.Candidates, onNode) {
 		return advice.Step{}, false

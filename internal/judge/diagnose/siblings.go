@@ -47,7 +47,7 @@ func haveOneCause(a, b *observation) bool {
 }
 
 // distinguishing are the attributes that name a cause. Two findings without a common value of one have two causes.
-var distinguishing = []c.Key{identity.Reason, c.Policy}
+var distinguishing = []c.Key{identity.Reason, identity.Constraint, c.Policy}
 
 // haveTwoCauses reports whether two roots of one condition name different reasons or different backends.
 func haveTwoCauses(a, b *observation) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
@@ -29,7 +30,9 @@ func (t *Tracer) Table(table *pending.Table) {
 // Advise sets a group's origins. It puts first the change that addresses one, and
 // withdraws those that admission would undo.
 func (t *Tracer) Advise(g pending.Group) pending.Group {
-	g.Origins, g.Changes = t.Group(g), slices.Concat(t.atOrigin(g), t.feasible(g))
+	g.Origins = t.Group(g)
+	g.Changes = g.Comply(t.edited, t.replicaSets)
+	g.Changes = t.withOrigin(g, t.feasible(g))
 	g.Changes = undoTaint(g)
 	g.Changes = g.Weigh(t.edited)
 	return g
@@ -55,23 +58,47 @@ func isUntaint(e fit.Edit) bool { return e.Kind == fit.RemoveTaint }
 
 const taintsField = "spec.taints"
 
-// atOrigin returns the change that undoes the rollout or corrects the object behind what blocks the group.
-func (t *Tracer) atOrigin(g pending.Group) []pending.Change {
+// withOrigin adds to some changes the one that undoes the rollout or corrects the object behind what blocks the group.
+func (t *Tracer) withOrigin(g pending.Group, changes []pending.Change) []pending.Change {
 	p := t.pod(g)
 	if p == nil {
-		return nil
+		return changes
 	}
 	if r, ok := p.rollout(g); ok {
-		return []pending.Change{g.Undo(pending.Rollback{
+		undo := g.Undo(pending.Rollback{
 			From: revision(r.to), To: revision(r.from), What: r.what, Kept: int(r.from.Status.ReadyReplicas), Replaced: r.ready - int(r.from.Status.ReadyReplicas),
-		})}
+			Restore: p.restore(g, r),
+		})
+		if len(changes) > 0 && changes[0].KeepsRollout() {
+			return slices.Insert(slices.Clone(changes), 1, undo)
+		}
+		return append([]pending.Change{undo}, changes...)
 	}
 	for _, o := range p.explain(g) {
 		if o.Kind == limitRange.name || o.Kind != "" && o.Injected {
-			return []pending.Change{g.Correct(o)}
+			return append([]pending.Change{t.correct(g, o)}, changes...)
 		}
 	}
-	return nil
+	return changes
+}
+
+func (t *Tracer) correct(g pending.Group, o origin.Origin) pending.Change {
+	if o.Kind != limitRange.name {
+		return g.Correct(o)
+	}
+	for _, limits := range t.list(limitRange, o.Namespace, "").items {
+		if change, isTypo := g.CorrectDefault(limits.(*corev1.LimitRange)); isTypo && limits.GetName() == o.Name {
+			return change
+		}
+	}
+	return g.Correct(o)
+}
+
+func (t *Tracer) replicaSets(namespace string) (all []*appsv1.ReplicaSet) {
+	for _, o := range t.list(replicaSet, namespace, "").items {
+		all = append(all, o.(*appsv1.ReplicaSet))
+	}
+	return all
 }
 
 // edited reads the object that a change edits.

@@ -39,7 +39,7 @@ var (
 // editable are the kinds that a change for Pending pods edits, and that a tool may manage.
 var editable = []kind{
 	{"apps/v1", "Deployment"}, {"apps/v1", "StatefulSet"}, {"apps/v1", "DaemonSet"}, replicaSet, {"batch/v1", "Job"},
-	volumeClaim, resourceQuota, limitRange, namespaceKind, runtimeClass, mutatingWebhooks, mutatingPolicy,
+	volumeClaim, storageClass, resourceQuota, limitRange, namespaceKind, runtimeClass, mutatingWebhooks, mutatingPolicy,
 }
 
 // Facts returns, for RBAC, the lists that only a Tracer reads. Checks list the other kinds anyway.

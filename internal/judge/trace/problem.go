@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
@@ -80,7 +81,8 @@ func reports(f checks.Finding, g pending.Group) bool {
 			return g.Turn == pending.Gate
 		}
 		reasons := f.Values(pending.SchedulerReason)
-		return g.Turn == pending.Unschedulable && (len(reasons) == 0 || slices.Contains(reasons, g.Pod().Key))
+		isOfCause := slices.Contains(reasons, g.Pod().Key) && (g.Pod().Cohort == "" || g.Includes(f.Values(identity.Workload)))
+		return g.Turn == pending.Unschedulable && (len(reasons) == 0 || isOfCause)
 	case c.PodsNotStarting:
 		return g.Failing() && slices.Contains(f.Values(pending.ExamplePod), g.Example)
 	case c.NodeUninitialized:

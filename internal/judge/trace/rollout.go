@@ -14,9 +14,11 @@ import (
 	resourcehelper "k8s.io/component-helpers/resource"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 // A rollout is the change of a Deployment's template that brought what blocks a pod.
@@ -39,8 +41,7 @@ func (p *admitted) revisions(g pending.Group) (all []*appsv1.ReplicaSet) {
 	if g.Pod().Owner.Kind != "Deployment" {
 		return nil
 	}
-	for _, o := range p.t.list(replicaSet, p.Namespace, "").items {
-		rs := o.(*appsv1.ReplicaSet)
+	for _, rs := range p.t.replicaSets(p.Namespace) {
 		if owner := metav1.GetControllerOf(rs); owner != nil && owner.Name == g.Pod().Owner.Name && revision(rs) > 0 {
 			all = append(all, rs)
 		}
@@ -131,6 +132,55 @@ func changedConstraint(f fit.Failure, from, to *corev1.PodSpec) string {
 		return "added the reference to " + f.Volume.Claim
 	}
 	return ""
+}
+
+// restore returns the changes of the new template that take back what blocks the pod. It returns none if it cannot
+// take back all of that.
+func (p *admitted) restore(g pending.Group, r rollout) (all []edit.Change) {
+	if g.Turn != pending.Unschedulable {
+		return nil
+	}
+	from, to := &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec
+	for _, f := range p.failures(g) {
+		if changedConstraint(f, from, to) == "" {
+			continue
+		}
+		changes := restoreConstraint(f, from, to)
+		if len(changes) == 0 {
+			return nil
+		}
+		for _, change := range changes {
+			if !slices.Contains(all, change) {
+				all = append(all, change)
+			}
+		}
+	}
+	return all
+}
+
+func restoreConstraint(f fit.Failure, from, to *corev1.PodSpec) (changes []edit.Change) {
+	setOrRemove := func(path string, value any, isSet bool) []edit.Change {
+		if isSet {
+			return []edit.Change{podedit.Set(path, podedit.JSON(value))}
+		}
+		return []edit.Change{{Op: edit.Remove, Name: path}}
+	}
+	switch {
+	case f.Resource != nil:
+		return podedit.ResourceChanges(to, from, corev1.ResourceName(f.Resource.Name))
+	case f.Taint != nil:
+		for _, toleration := range from.Tolerations {
+			if toleration.Key == f.Taint.Key {
+				changes = append(changes, edit.Change{Op: edit.Append, Name: "tolerations", Value: podedit.JSON(toleration)})
+			}
+		}
+	case f.Term != nil && f.Term.Of == nodeSelector:
+		return setOrRemove(nodeSelector, from.NodeSelector, len(from.NodeSelector) > 0)
+	case f.Term != nil && f.Term.Of == nodeAffinity:
+		required, _ := constraint(from, nodeAffinity).(*corev1.NodeSelector)
+		return setOrRemove(podedit.RequiredNodeAffinity, required, required != nil)
+	}
+	return changes
 }
 
 func tolerates(s *corev1.PodSpec, key string) bool {

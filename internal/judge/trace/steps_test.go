@@ -110,10 +110,55 @@ func (s scene) advise(t *testing.T) pending.Group {
 
 func cpu(n string) string { return `resources: {requests: {cpu: "` + n + `"}}` }
 
+func memory(n string) string { return "resources: {requests: {memory: " + n + "}}" }
+
+func TestOnlyAPodThatLosesNothingIsMoved(t *testing.T) {
+	const budgets = "/apis/policy/v1/poddisruptionbudgets"
+	pinned := "nodeSelector: {kubernetes.io/hostname: w1},"
+	full := func(spec string) scene {
+		return scene{}.workers().runs("hog-a-1", "w1", spec, cpu("3")).waits("web-new-1", pinned, cpu("2"))
+	}
+	budget := func(selector string, allowed int) scene {
+		return full("").add(budgets, "{metadata: {name: b, namespace: shop}, spec: {selector: %s}, status: {disruptionsAllowed: %d}}", selector, allowed)
+	}
+	ownedBy := func(kind string) scene {
+		s := full("")
+		s["/api/v1/pods"][0] = strings.Replace(s["/api/v1/pods"][0], "kind: ReplicaSet, name: hog-a, controller: true", kind, 1)
+		return s
+	}
+	for name, c := range map[string]struct {
+		scene scene
+		moves bool
+	}{
+		"a replica":                      {full(""), true},
+		"within its budget":              {budget("{matchLabels: {app: hog}}", 1), true},
+		"outside its budget":             {budget("{matchLabels: {app: hog}}", 0), false},
+		"outside a budget for all":       {budget("{}", 0), false},
+		"with an emptyDir":               {full("volumes: [{name: d, emptyDir: {}}],"), false},
+		"with a hostPath":                {full("volumes: [{name: d, hostPath: {path: /data}}],"), false},
+		"without a controller":           {ownedBy("kind: ConfigMap, name: x"), false},
+		"of a Job":                       {ownedBy("kind: Job, name: x, controller: true"), false},
+		"that selects its node":          {full(pinned), false},
+		"that the other has no room for": {full("").runs("db-a-1", "w2", "", cpu("2")), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			changes := c.scene.advise(t).Changes
+			touches := func(change pending.Change) bool {
+				return change.Harm == fit.Disrupts || strings.Contains(strings.Join(change.Commands, " "), "hog-a-1")
+			}
+			isMoved := slices.Equal(changes[0].Commands, []string{"ktriage fix evict hog-a-1 -n shop"})
+			if isMoved != c.moves || slices.ContainsFunc(changes, touches) != c.moves {
+				t.Errorf("got %+v", changes)
+			}
+		})
+	}
+}
+
 func TestSteps(t *testing.T) {
 	const (
 		cordon = "unschedulable: true, taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]"
 		port   = "ports: [{containerPort: 80, hostPort: 8080}]"
+		static = "provisioner: kubernetes.io/no-provisioner"
 		blue   = "nodeSelector: {pool: blue},"
 		apart  = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}]}},"
 		spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}],"
@@ -126,12 +171,27 @@ func TestSteps(t *testing.T) {
 		repair string // part of the repair's title and command
 		manual bool
 	}{
-		{"a request is lowered until all replicas fit",
+		{"a request that may be meant is not lowered",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).waits("web-new-2", "", cpu("64")).waits("web-new-3", "", cpu("64")),
-			"the largest node has only 4", "$ ktriage fix object deployment/web -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=2'", false},
+			"the largest node has only 4", "add a node with at least 64 cpu allocatable", true},
+		{"a request without its m", scene{}.workers().waits("web-new-1", "", cpu("500")),
+			"insufficient cpu", "$ ktriage fix object deployment/web -n shop --set 'spec.template.spec.containers[name=app].resources.requests.cpu=500m'", true},
+		{"Gi for Mi, in a rollout that also has a new image",
+			scene{}.workers().waits("web-new-1", "", memory("512Gi")).replicaSet("old", 1, 1, memory("256Mi")).replicaSet("new", 2, 0, memory("512Gi")),
+			"insufficient memory", "requests.memory=512Mi", true},
+		{"a typo in a selector", scene{}.node("w1", "pool: bleu", "").waits("web-new-1", blue, ""),
+			"values of pool are bleu", "--set spec.template.spec.nodeSelector.pool=bleu", true},
+		{"a typo in its key", scene{}.node("w1", "pol: blue", "").waits("web-new-1", blue, ""),
+			"no node has the label pool", "--remove spec.template.spec.nodeSelector.pool --set spec.template.spec.nodeSelector.pol=blue", true},
+		{"a label goes back to every node that had it",
+			scene{}.workers().node("w3", "", "").runs("db-a-1", "w2", blue, "").runs("db-a-2", "w3", blue, "").waits("web-new-1", blue, ""),
+			"pool", "$ kubectl label node w2 w3 pool=blue", true},
+		{"a node on which others tolerate the taint is dedicated",
+			scene{}.node("w1", "", taint("team")).runs("db-a-1", "w1", "tolerations: [{key: team, operator: Exists}],", "").waits("web-new-1", "", ""),
+			"team", "--append 'spec.template.spec.tolerations=", true},
 		{"full nodes do not send the pod to a dedicated pool",
 			scene{}.node("w1", "", "").node("gpu", "", taint("dedicated")).runs("hog-a-1", "w1", "", cpu("3800m")).waits("web-new-1", "", cpu("2")),
-			"has only 200m free. Deployment shop/hog requests the most cpu (3800m on w1)", "which holds 3800m cpu; this restarts 1 running replica $ kubectl -n shop edit deployment/hog", true},
+			"has only 200m free. Deployment shop/hog requests the most cpu (3800m on w1)", "the best-fitting node lacks 1800m cpu; or lower the replicas or requests of Deployment shop/hog", true},
 		{"as many nodes are uncordoned as the replicas need",
 			scene{}.node("w1", "", cordon).node("w2", "", cordon).waits("web-new-1", "", cpu("3")).waits("web-new-2", "", cpu("3")),
 			"the cordon is on w1", "$ kubectl uncordon w1 w2", true},
@@ -152,7 +212,7 @@ func TestSteps(t *testing.T) {
 			"values of pool are green", "and labels pool=blue", true},
 		{"a rollout waits for its own host port",
 			scene{}.node("w1", "", "").runs("web-old-1", "w1", "", port).waits("web-new-1", "", port),
-			"is taken by shop/web-old-1", "maxSurge=0", true},
+			"is taken by shop/web-old-1", `{"maxSurge":0,"maxUnavailable":1}`, true},
 		{"and has another replica",
 			scene{}.workers().runs("web-old-1", "w1", "", port).runs("web-old-2", "w2", "", port).waits("web-new-1", "", port),
 			"is taken by shop/web-old-1", "restarts 2 running replicas; you lose one available replica", true},
@@ -161,13 +221,13 @@ func TestSteps(t *testing.T) {
 			"pool", "you lose the label pool=green $ kubectl label node w1 pool=blue", true},
 		{"a label that no node ever had", scene{}.workers().waits("web-new-1", blue, ""), "pool", "pool=blue", true},
 		{"a pod may need its memory", scene{}.workers().waits("web-new-1", "", "resources: {requests: {memory: 64Gi}}"),
-			"insufficient memory", "requests.memory=8Gi", true},
+			"insufficient memory", "add a node with at least 64 GiB memory", true},
 		{"a rollout that is nearly through",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).replicaSet("old", 1, 1, cpu("1")).replicaSet("new", 2, 9, cpu("64")),
-			"insufficient cpu", "restarts 9 running replicas; to undo, roll forward to revision 2 $ kubectl -n shop rollout undo", true},
+			"insufficient cpu", "and keep the rest", true},
 		{"a claim that may be meant for a static volume",
 			scene{}.claim("").class("fast", "provisioner: disk.example.com").volume("capacity: {storage: 500Mi},", "Available"),
-			"500Mi", `storageClassName="fast"`, true},
+			"500Mi", "unless the claim is meant for an existing volume, make StorageClass fast the default", true},
 		{"anti-affinity does not evict a sibling",
 			scene{}.node("w1", "", "").runs("web-new-0", "w1", apart, "").waits("web-new-1", apart, ""),
 			"has shop/web-new-0", "$ ktriage fix object deployment/web -n shop --set spec.replicas=1", true},
@@ -177,11 +237,11 @@ func TestSteps(t *testing.T) {
 		{"serving replicas keep their host port",
 			scene{}.workers().runs("web-new-2", "w1", "", port).runs("web-new-3", "w2", "", port).waits("web-new-1", "", port),
 			"is taken by", "add a node, or scale Deployment web down to its 2 running replicas", true},
-		{"a lower request restarts the running replicas",
+		{"serving replicas keep their request",
 			scene{}.workers().runs("web-new-2", "w1", "", cpu("2200m")).runs("web-new-3", "w2", "", cpu("2200m")).waits("web-new-1", "", cpu("2200m")),
-			"insufficient cpu", "to 1800m; this restarts 2 running replicas $", true},
+			"insufficient cpu", "the best-fitting node lacks 400m cpu", true},
 		{"Helm would revert the edit",
-			scene{}.workers().waits("web-new-1", "", cpu("5")).deployment("annotations: {meta.helm.sh/release-name: store}", 0),
+			scene{}.workers().waits("web-new-1", "", cpu("500")).deployment("annotations: {meta.helm.sh/release-name: store}", 0),
 			"insufficient cpu", "managed by Helm: make the change in the values of release store", true},
 		{"Flux would revert a rollback",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).replicaSet("old", 1, 2, cpu("1")).replicaSet("new", 2, 0, cpu("64")).
@@ -192,12 +252,12 @@ func TestSteps(t *testing.T) {
 		{"a device that no node has is not dropped",
 			scene{}.workers().waits("web-new-1", "", `resources: {requests: {example.com/gpu: "1"}}`),
 			"no node has any example.com/gpu", "device plugin", true},
-		{"a rollout that raised a request goes back to the revision that runs",
+		{"a rollout that raised a request gets that of the revision that runs",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).replicaSet("good", 1, 2, cpu("1")).replicaSet("bad", 2, 0, cpu("32")).replicaSet("new", 3, 0, cpu("64")),
-			"insufficient cpu", "raised the cpu request from 1 to 64; to undo, roll forward to revision 3 $ kubectl -n shop rollout undo deployment/web --to-revision=1", false},
+			"insufficient cpu", "resources.requests.cpu=1'", true},
 		{"a rollout that has completed is not undone",
 			scene{}.workers().waits("web-new-1", "", cpu("5")).replicaSet("old", 1, 0, cpu("1")).replicaSet("new", 2, 1, cpu("5")),
-			"insufficient cpu", "requests.cpu=4", false},
+			"insufficient cpu", "add a node with at least 5 cpu", true},
 		{"a Released volume of the same claim",
 			scene{}.claim(`storageClassName: "",`).volume("capacity: {storage: 5Gi}, claimRef: {namespace: shop, name: data, uid: a},", "Released"),
 			"disk, is Released", `fix object persistentvolume/disk --set 'spec.claimRef={"namespace":"shop","name":"data"}'`, true},
@@ -211,7 +271,12 @@ func TestSteps(t *testing.T) {
 		{"a provisioner that does nothing", scene{}.claim("storageClassName: fast,").class("fast", "provisioner: disk.example.com"),
 			"has not provisioned", "get the provisioner disk.example.com installed and running", true},
 		{"no default class", scene{}.claim("").class("fast", "provisioner: disk.example.com"),
-			"no storage class", `cannot be changed later $ ktriage fix object persistentvolumeclaim/data -n shop --set 'spec.storageClassName="fast"'`, true},
+			"no storage class", `$ ktriage fix object storageclass/fast --set 'metadata.annotations["storageclass.kubernetes.io/is-default-class"]="true"'`, true},
+		{"no default class, and only one has a volume",
+			scene{}.claim("").class("empty", static).class("local", static).volume("storageClassName: local, capacity: {storage: 5Gi},", "Available"),
+			"is not bound", "$ ktriage fix object storageclass/local", true},
+		{"no default class among several", scene{}.claim("").class("fast", "provisioner: a.example.com").class("slow", "provisioner: a.example.com"),
+			"no storage class", "$ kubectl annotate storageclass fast", true},
 		{"a rollout to an image that cannot be pulled",
 			scene{}.stalls("containerStatuses: [{name: app, state: {waiting: {reason: ImagePullBackOff}}}]").replicaSet("old", 4, 1, "image: a1").replicaSet("new", 5, 0, "image: a2"),
 			"cannot be pulled", "rollout undo deployment/web --to-revision=4", false},
@@ -273,7 +338,10 @@ func TestAGuaranteeIsGivenUpLast(t *testing.T) {
 				t.Fatalf("got %+v", g.Changes)
 			}
 			adds := func(c pending.Change) bool { return len(c.Edits) == 1 && c.Edits[0].Kind == fit.AddNode }
-			if !strings.HasSuffix(g.Changes[0].Commands[0], "--set spec.replicas=2") || !slices.ContainsFunc(g.Changes[:i], adds) {
+			scales := func(c pending.Change) bool {
+				return strings.HasSuffix(strings.Join(c.Commands, ""), "--set spec.replicas=2")
+			}
+			if !slices.ContainsFunc(g.Changes[:i], scales) || !slices.ContainsFunc(g.Changes[:i], adds) {
 				t.Errorf("got %+v, want fewer replicas and a new node before change %d", g.Changes, i)
 			}
 		})

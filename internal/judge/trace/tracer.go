@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
@@ -36,6 +38,17 @@ func New(ctx context.Context, src collectors.Source, opts collectors.Options, sn
 		items, gap := f.One(collectors.Collect(ctx, src, snap.At, 0, opts, f).Snapshot)
 		return listing{items, gap}
 	}}
+}
+
+// anyNamespace selects the objects of all namespaces.
+const anyNamespace = "*"
+
+// PodsNamed returns the pods of all namespaces that have a name.
+func (t *Tracer) PodsNamed(name string) (all []*corev1.Pod) {
+	for _, o := range t.list(podKind, anyNamespace, name).items {
+		all = append(all, o.(*corev1.Pod))
+	}
+	return all
 }
 
 // list reads the objects of a kind. Namespace and name may be empty.
@@ -77,7 +90,7 @@ func (t *Tracer) field(k kind, namespace, name, field, effect string) []origin.O
 func fact(k kind, namespace, name string) *collectors.Fact[[]objects.Object] {
 	known, _ := objects.Of(k.apiVersion, k.name)
 	path := known.Path()
-	if namespace != "" {
+	if namespace != "" && namespace != anyNamespace {
 		path = strings.TrimSuffix(path, known.Resource) + "namespaces/" + url.PathEscape(namespace) + "/" + known.Resource
 	}
 	if name != "" {
@@ -94,7 +107,8 @@ func fact(k kind, namespace, name string) *collectors.Fact[[]objects.Object] {
 			others := false // files answer with all that they hold, which need not be all there is
 			return collectors.Folder[[]objects.Object]{
 				Add: func(_ int, o objects.Object) {
-					if o.GetNamespace() == namespace && (name == "" || o.GetName() == name) {
+					isInNamespace := namespace == anyNamespace || o.GetNamespace() == namespace
+					if isInNamespace && (name == "" || o.GetName() == name) {
 						items = append(items, o) // no other fact shares this list
 					} else {
 						others = true

@@ -57,6 +57,10 @@
 // ktriage fix finalizers is the only edit of objects that are being deleted, and has no undo.
 // If such an edit has many objects, its preview has one line for each object that it creates or deletes.
 //
+// # Actions without a journal
+//
+// An [Eviction] and a [Retry] replace no content, so they have no undo.
+//
 // # Undo
 //
 // An undo restores only the fields of the edit, and never one that somebody else has changed since. It deletes a

@@ -176,8 +176,8 @@ func (e *Edit) State(ctx context.Context) (txn.State, error) {
 
 // Preview implements [txn.Target]. Going forward, it also takes the signs that the edit must not make worse.
 func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
-	if halt, _ := e.get(ctx, "/api/v1/namespaces/kube-system/configmaps/"+cluster.HaltName); halt != nil && d == txn.Forward {
-		return p, errors.New("the ConfigMap kube-system/" + cluster.HaltName + " halts remediation")
+	if err := e.checkHalt(ctx); err != nil && d == txn.Forward {
+		return p, err
 	}
 	if e.Objects[0].Released && d == txn.Back {
 		return p, errFinalized
@@ -236,6 +236,13 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
 	}
 	return p, e.update()
+}
+
+func (a api) checkHalt(ctx context.Context) error {
+	if halt, _ := a.get(ctx, "/api/v1/namespaces/kube-system/configmaps/"+cluster.HaltName); halt != nil {
+		return errors.New("the ConfigMap kube-system/" + cluster.HaltName + " halts remediation")
+	}
+	return nil
 }
 
 // mostShownWhole is how many objects an edit may have for its preview to show those that it creates or deletes in full.

@@ -57,10 +57,8 @@ func Connect(ctx context.Context, conf *rest.Config, source live.Config, dir jou
 
 // Plan reads an object and tries its edit as a server-side dry run.
 func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
-	for _, name := range []string{o.Name, o.Namespace} {
-		if len(content.IsPathSegmentName(name)) > 0 || strings.Contains(name, "?") {
-			return nil, usererr.Usagef("%q is not a valid name", name)
-		}
+	if err := checkNames(o.Name, o.Namespace); err != nil {
+		return nil, err
 	}
 	if err := checkRevert(o); err != nil {
 		return nil, err
@@ -109,6 +107,15 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 		return nil, fmt.Errorf("restart %s: %w", restarted, err)
 	}
 	return c.newEdit(label, note, x, restart), nil
+}
+
+func checkNames(names ...string) error {
+	for _, name := range names {
+		if len(content.IsPathSegmentName(name)) > 0 || strings.Contains(name, "?") {
+			return usererr.Usagef("%q is not a valid name", name)
+		}
+	}
+	return nil
 }
 
 // change fills in what is to be sent, and what the API server makes of it. Each change must have an effect, except in a

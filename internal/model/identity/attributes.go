@@ -6,6 +6,8 @@ import "github.com/ktriage/ktriage/checks/condition"
 const (
 	// Reason tells apart the causes that one condition covers, such as a taint and a lack of resources.
 	Reason condition.Key = "cause-reason"
+	// Constraint is what the pods of a finding ask for in vain. Two constraints are two causes.
+	Constraint condition.Key = "cause-constraint"
 	// Workload is each workload that has the cause, as "Deployment shop/web".
 	Workload condition.Key = "cause-workload"
 	// BackendHost is the host of a webhook that is called by URL.

@@ -98,7 +98,52 @@ func components(r *report.Report) (rows []Component) {
 		}
 		rows = append(rows, row)
 	}
+	if len(rows) == 0 {
+		return nil
+	}
+	return withOutage(r, append(rows, functionRows(r)...))
+}
+
+// dataPlane has the functions that belong to no control-plane component, by the name of their row.
+var dataPlane = []struct {
+	name string
+	duty
+}{
+	{"nodes", duty{function.StartPods, "start no new pods", "some pods do not start"}},
+	{"Services", duty{function.Services, "do not work", "some do not work"}},
+	{"cluster DNS", duty{function.DNS, "does not resolve names", "some lookups fail"}},
+	{"kubelet API", duty{function.ReachKubelets, "logs and exec fail", "logs and exec fail on some nodes"}},
+}
+
+// functionRows has a row for each of those functions that a problem impairs.
+func functionRows(r *report.Report) (rows []Component) {
+	for _, part := range dataPlane {
+		i := slices.IndexFunc(r.Functions, func(f function.Status) bool { return f.Name == part.function && f.State.Bad() })
+		if i < 0 {
+			continue
+		}
+		cause := slices.IndexFunc(r.Problems, func(p report.Problem) bool { return p.Impairs(r.Functions[i]) })
+		if cause < 0 {
+			continue
+		}
+		row := Component{Name: part.name, State: part.impaired, Status: r.Problems[cause].Status}
+		if r.Functions[i].State == function.Fails {
+			row.State = part.fails
+		}
+		rows = append(rows, row)
+	}
 	return rows
+}
+
+// withOutage adds a row for a critical problem that no other row shows.
+func withOutage(r *report.Report, rows []Component) []Component {
+	i := slices.IndexFunc(r.Problems, func(p report.Problem) bool { return p.Status == checks.Critical })
+	if i < 0 || slices.ContainsFunc(rows, func(row Component) bool { return row.Status.Bad() }) {
+		return rows
+	}
+	p := r.Problems[i]
+	state := "critical: " + strings.ReplaceAll(string(p.Condition), "-", " ")
+	return append(rows, Component{Name: string(p.Target.Component), State: state, Status: checks.Critical})
 }
 
 // state gives a component one state. It is ok only if every known instance answered, and every check of the component
@@ -141,6 +186,9 @@ func state(r *report.Report, s report.ComponentStatus, named map[report.Instance
 // It is empty if only the objects that it works on have problems.
 func trouble(r *report.Report, s report.ComponentStatus) string {
 	for _, p := range r.Problems {
+		if p.Target.Component == s.Component && p.Condition == c.ProcessRestarting && p.Episodes == 1 {
+			return "has restarted"
+		}
 		if p.Target.Component == s.Component && !p.CauseEnded && faults[p.Condition] != "" {
 			return faults[p.Condition]
 		}

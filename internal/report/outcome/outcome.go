@@ -179,6 +179,9 @@ func IsAftermath(p report.Problem) bool {
 // and its pod does not answer. A lesser problem with a cause of its own does not count, because an outage can have hidden it.
 func (b Baseline) isContinuedBy(p report.Problem, functions []function.Status) bool {
 	findings := append(causesOf(p), symptomsOf(p)...)
+	if b.hasTakenTarget(p) {
+		return false
+	}
 	if overlap(findings, b.Causes) {
 		return true
 	}
@@ -196,6 +199,12 @@ func (b Baseline) isContinuedBy(p report.Problem, functions []function.Status) b
 		return slices.Contains(b.Functions, f.Name) && p.Impairs(f)
 	})
 	return sharesSymptom || sharesTarget || sharesNamespace || (sharesFunction && p.Status == checks.Critical)
+}
+
+// hasTakenTarget reports whether a problem that was separate now has the old one's check and target. For example, the
+// first cause of unschedulable pods always has the target "pods".
+func (b Baseline) hasTakenTarget(p report.Problem) bool {
+	return slices.Contains(b.Others, p.ID) && b.root().is(Finding{p.Check, p.Target})
 }
 
 func overlap(some, others []Finding) bool {
@@ -254,7 +263,7 @@ func (b Baseline) checkEvidence(after *report.Report) (passed, unknown string) {
 	own := slices.DeleteFunc(slices.Clone(results), func(f report.Finding) bool {
 		return !slices.ContainsFunc(b.Causes, Finding{f.Check, f.Target}.is)
 	})
-	isGone := len(own) == 0
+	isGone := len(own) == 0 || slices.ContainsFunc(after.Problems, b.hasTakenTarget)
 	if !isGone {
 		results = own
 	}

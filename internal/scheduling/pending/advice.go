@@ -10,9 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -27,15 +25,7 @@ func (g *grouper) changes(x *Group) {
 	if x.From == Model && x.Turn == Unschedulable {
 		s.pod = g.pods[x.pod.ID()]
 		x.Changes = g.proved(x, s)
-		if len(x.Changes) == 0 || !isRestoring(x.Changes[0]) {
-			known = slices.Concat(known, g.surge(*x, s), deviceAdvice(*x, s), g.raisePodLimit(*x))
-		}
-		if i := slices.IndexFunc(x.Changes, func(c Change) bool { return !c.addsNode() }); i >= 0 && x.Changes[i].sacrifice && !x.Changes[i].astray {
-			known = append(known, s.scaleDown()...)
-		}
-		if len(x.Changes) == 0 || x.Changes[0].weak && !isRestoring(x.Changes[0]) {
-			known = append(known, g.makeRoom(*x)...)
-		}
+		known = append(known, g.beforeProved(*x, s)...)
 	}
 	x.Unproved = len(x.Changes) == 0
 	if x.Changes = slices.Concat(known, x.Changes); len(x.Changes) == 0 {
@@ -46,8 +36,27 @@ func (g *grouper) changes(x *Group) {
 
 func unread(Workload) objects.Object { return nil }
 
-func isRestoring(c Change) bool {
-	return c.Edits[0].Kind == fit.Uncordon || c.Edits[0].Kind == fit.MendNode
+// beforeProved returns the changes that keep more of what the operator meant than the model's do.
+func (g *grouper) beforeProved(x Group, s subject) (changes []Change) {
+	var first Change
+	if len(x.Changes) > 0 {
+		first = x.Changes[0]
+	}
+	if first.restores {
+		return nil
+	}
+	changes = slices.Concat(g.correctTypos(x, s), g.surge(x, s))
+	if first.keepsRollout { // it moves a pod
+		return changes
+	}
+	changes = slices.Concat(changes, deviceAdvice(x, s), g.raisePodLimit(x))
+	if len(x.Changes) == 0 || first.weak || first.cutsRequest() {
+		changes = append(changes, g.missingCapacity(x)...)
+	}
+	if i := slices.IndexFunc(x.Changes, func(c Change) bool { return !c.addsNode() }); i >= 0 && x.Changes[i].sacrifice && !x.Changes[i].astray {
+		changes = append(changes, s.scaleDown()...)
+	}
+	return changes
 }
 
 // autoscalerAdvice is the catalogue's fix for an autoscaler that should have added a node.
@@ -85,27 +94,6 @@ func (g *grouper) raisePodLimit(x Group) []Change {
 	summary := fmt.Sprintf("raise maxPods, or remove podsPerCore, in the kubelet's configuration on %s", checks.List(n.Nodes, 3))
 	return []Change{decide(summary).unless("the nodes lack the memory or the pod addresses for more pods").
 		after("find the kubelet setting that limits the pods, and get the command that restores it", sh("ktriage doctor --ssh"))}
-}
-
-// makeRoom is for full nodes on which no small cut of the pod's request helps. It addresses the largest holder.
-func (g *grouper) makeRoom(x Group) []Change {
-	if len(x.near) == 0 || len(x.Verdict.Blocked) > 0 {
-		return nil
-	}
-	n := x.near[0]
-	short := n.Failures[0].Resource
-	if short == nil || short.Name == string(corev1.ResourcePods) || oversized(x, short.Name) {
-		return nil
-	}
-	top := g.holders(n.Nodes[:min(len(n.Nodes), maxNodes)], short.Name)
-	if len(top) == 0 || top[0].Kind == "Node" {
-		return nil
-	}
-	h := top[0]
-	holder := subject{ns: h.Namespace, owner: pods.Owner{Kind: h.Kind, Name: h.Name}, siblings: g.siblingsOf(h.Workload)}
-	c := holder.editor(fmt.Sprintf("add a node, or lower the replicas or requests of %s, which holds %s %s", h.Workload, fit.Quantity(short.Name, h.amount), short.Name))
-	c.repair = c.repair[:min(1, len(c.repair))] // it has no Pending pod to replace
-	return []Change{c}
 }
 
 // advice is what to do by the cause alone.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fit"
@@ -52,6 +51,15 @@ type Change struct {
 	// isChoice says that a report offers it beside the group's first change.
 	isChoice bool
 
+	// further are the same change for other workloads.
+	further []Change
+
+	restores      bool // it undoes what closed a node that is meant for the pod
+	keepsRollout  bool // it is better than taking back the rollout that brought the obstacle
+	lacksCapacity bool // it only says how much room is missing
+	complies      bool // it makes rejected pods meet a rule
+	editsPolicy   bool // it relaxes that rule instead
+
 	weak      bool // it is doubtful or incomplete, so making room is offered first
 	astray    bool // it brings the pod to nodes that are not meant for it
 	sacrifice bool // it gives up a guarantee, so more nodes or fewer replicas are offered first
@@ -67,11 +75,11 @@ type target struct {
 	others         string // what restarts besides them
 }
 
-// A line is one command: an edit of an object or of several nodes, or a template of package command.
+// A line is one command: an edit of an object, another action of ktriage fix, or a template of package command.
 type line struct {
 	title    string
 	object   *edit.Object
-	nodes    *edit.Nodes
+	action   checks.Action
 	template string
 	withheld bool // no quoting makes an argument safe
 }
@@ -168,8 +176,8 @@ func (c Change) remedies() []checks.Remedy {
 				o := *l.object
 				o.Owner = c.target.owner
 				parts = append(parts, checks.Remedy{Title: l.title, Action: &o})
-			case l.nodes != nil:
-				parts = append(parts, checks.Remedy{Title: l.title, Action: l.nodes})
+			case l.action != nil:
+				parts = append(parts, checks.Remedy{Title: l.title, Action: l.action})
 			case i > 0 && c.repair[i-1].template != "":
 				parts[len(parts)-1].Command += " && " + l.template
 			default:
@@ -187,12 +195,34 @@ func (c Change) remedies() []checks.Remedy {
 	}
 	for i := range parts {
 		parts[i].Role, parts[i].Risk, parts[i].Then = checks.Repair, checks.Disruptive, i > 0
-		if i > 0 && !c.Cost.NeedsDecision() && c.If+c.Unless == "" {
+		_, isEviction := parts[i].Action.(*edit.Eviction)
+		switch {
+		case i == 0:
+		case isEviction, !c.Cost.NeedsDecision() && c.If+c.Unless == "":
 			parts[i].Cost = effect.Harmless
+		case parts[i].Action != nil:
+			parts[i].Cost.Undo = effect.Journal
 		}
+	}
+	for _, other := range c.further {
+		more := other.remedies()
+		more[0].Then = true
+		if other.Unless == c.Unless {
+			more[0].Unless = ""
+		}
+		parts = append(parts, more...)
 	}
 	return parts
 }
+
+// hasOnlyActions reports whether ktriage fix can make the whole change.
+func (c Change) hasOnlyActions() bool {
+	isByHand := func(l line) bool { return l.object == nil && l.action == nil }
+	return len(c.repair) > 0 && c.pasteable() && !c.guarded && !slices.ContainsFunc(c.repair, isByHand)
+}
+
+// KeepsRollout reports whether the change is better than taking back the rollout that brought the obstacle.
+func (c Change) KeepsRollout() bool { return c.keepsRollout }
 
 // pasteable reports whether the repair's commands are printed. It is all or none: a part alone may do harm.
 func (c Change) pasteable() bool {
@@ -244,9 +274,6 @@ type Reader func(Workload) objects.Object
 // Weigh returns the group's changes with what their objects show: who manages them, and how many replicas run.
 func (g Group) Weigh(read Reader) []Change {
 	out := slices.Clone(g.Changes)
-	if r := g.refused; r != nil && len(out) > 0 && r.by == controllers.ByLimitRange {
-		out[0] = r.withinLimits(TemplateIn(read(Workload{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name})))
-	}
 	for i := range out {
 		if t := &out[i].target; t.Name != "" && t.Kind != "" {
 			if o := read(t.Workload); o != nil {

@@ -74,6 +74,59 @@ func (g *grouper) provisioner(namespace, name string) string {
 	return ""
 }
 
+// markDefault returns the change that makes a StorageClass the default, for a claim that names none. The controller manager
+// then assigns it to all such claims, since Kubernetes 1.28.
+func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool) {
+	const annotation = "storageclass.kubernetes.io/is-default-class"
+	if claim.Spec.StorageClassName != nil || claim.Spec.VolumeName != "" || claim.Spec.Selector != nil {
+		return Change{}, false
+	}
+	var usable, former []string
+	for _, class := range g.in.World.StorageClasses {
+		if class.Annotations[annotation] == "true" {
+			return Change{}, false
+		}
+		if !g.canServe(class, claim) {
+			continue
+		}
+		usable = append(usable, class.Name)
+		if class.Annotations[annotation] == "false" {
+			former = append(former, class.Name)
+		}
+	}
+	if len(former) == 1 {
+		usable = former
+	}
+	if len(usable) == 0 {
+		return Change{}, false
+	}
+	slices.Sort(usable)
+	summary := "make StorageClass " + usable[0] + " the default; every claim that names no class then gets it, and keeps it"
+	c := Workload{Kind: "StorageClass", Name: usable[0]}.edits(summary, effect.Cost{Undo: effect.Journal},
+		podedit.Set("metadata.annotations"+podedit.Key(annotation), `"true"`))
+	if len(usable) > 1 { // a guess is no step of a plan
+		c = decide(summary, sh("kubectl annotate storageclass %s %s --overwrite", usable[0], annotation+"=true")).
+			when("it is the right one of " + checks.List(usable, 4))
+	}
+	isStatic := func(v *corev1.PersistentVolume) bool {
+		return v.Spec.StorageClassName == "" && v.Status.Phase != corev1.VolumeBound
+	}
+	if slices.ContainsFunc(g.in.World.PersistentVolumes, isStatic) {
+		c = c.unless("the claim is meant for an existing volume")
+	}
+	c.Harm = fit.Others
+	return c, true
+}
+
+// canServe reports whether a class has a provisioner, or a free volume that fits a claim.
+func (g *grouper) canServe(class *storagev1.StorageClass, claim *corev1.PersistentVolumeClaim) bool {
+	assigned := *claim
+	assigned.Spec.StorageClassName = &class.Name
+	return class.Provisioner != noProvisioner || slices.ContainsFunc(g.in.World.PersistentVolumes, func(v *corev1.PersistentVolume) bool {
+		return fit.CanBind(&assigned, v)
+	})
+}
+
 func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	claim, class := g.pendingClaim(namespace, name)
 	if claim == nil {
@@ -90,6 +143,9 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 			effect.Cost{}, podedit.Set("spec.claimRef", podedit.JSON(corev1.ObjectReference{Namespace: namespace, Name: name})),
 		).unless("the data that is still on the volume is stale or belongs to another workload")
 		c.Harm = fit.NoHarm
+		return c, true
+	}
+	if c, ok := g.markDefault(claim); ok {
 		return c, true
 	}
 	var dynamic []string

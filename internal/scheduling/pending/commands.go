@@ -2,9 +2,7 @@ package pending
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -43,6 +40,7 @@ func (g *grouper) change(s subject, c fit.Change) Change {
 	out := Change{Summary: summary, Harm: c.Harm, Node: c.Node, Nodes: c.Nodes, Waits: c.Waits, Edits: c.Edits, Left: c.Left, Cost: parts[0].Cost}
 	for _, p := range parts {
 		out.Summary, out.Unless = cmp.Or(p.Summary, out.Summary), cmp.Or(out.Unless, p.Unless)
+		out.If = cmp.Or(out.If, p.If)
 		out.look, out.target = cmp.Or(out.look, p.look), cmp.Or(p.target, out.target)
 		out.guarded = out.guarded || p.guarded || len(p.repair) == 0
 		out.repair, out.Cost = append(out.repair, p.repair...), sum(out.Cost, p.Cost)
@@ -116,10 +114,8 @@ const (
 func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 	name, in := e.Object.Name, subject{ns: e.Object.Namespace}
 	switch e.Kind {
-	case fit.Uncordon:
-		return g.nodeEditor().uncordon("", name)
-	case fit.RemoveTaint:
-		return g.nodeEditor().untaint("", *e.Taint, name).unless(meantToRepel)
+	case fit.Uncordon, fit.RemoveTaint:
+		return g.nodeEditor().reopen(e, slices.Contains(s.keptClosed, name))
 	case fit.DeleteTaintRule:
 		c = decide("", sh("kubectl delete devicetaintrule %s", name)).unless("the devices are faulty or under maintenance")
 		c.Cost = effect.Cost{Undo: "create the rule again", GivesUp: "the taint on every device that the rule selects"}
@@ -127,7 +123,7 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 	case fit.AddLabel:
 		return g.label(s, e)
 	case fit.FreePort, fit.FreeVolume, fit.EvictPods, fit.FreeDevices:
-		return free(e)
+		return g.free(e)
 	case fit.CreateClaim, fit.CreateClass, fit.CreateVolume, fit.ReplaceClaim:
 		return s.create(e)
 	case fit.RelaxAffinity:
@@ -166,59 +162,19 @@ func each(format string, words []string, first ...any) line {
 	return sh(format, first...)
 }
 
-// label is always a decision. A node that runs the pod's siblings and lacks the label has probably lost it.
-func (g *grouper) label(s subject, e fit.Edit) Change {
-	var had map[string]string
-	for _, n := range g.in.World.Nodes {
-		if n.Name == e.Object.Name {
-			had = n.Labels
+// free deletes the resource claims that no pod uses. It names no command for pods that cannot move without a loss.
+func (g *grouper) free(e fit.Edit) (c Change) {
+	switch {
+	case e.Moves:
+		return g.move(e)
+	case len(e.Pods) > 0:
+		c.Cost.Restarts = checks.Count(len(e.Pods), "other pod")
+		if len(e.Breaks) > 0 {
+			c.Cost.GivesUp = "the protection of " + checks.Count(len(e.Breaks), "PodDisruptionBudget")
 		}
-	}
-	var pairs []string
-	var changes []edit.Change
-	var replaced string
-	for _, key := range slices.Sorted(maps.Keys(e.Labels)) {
-		if old, set := had[key]; set {
-			replaced = and(replaced, "the label "+key+"="+old)
-		}
-		pairs = append(pairs, key+"="+e.Labels[key])
-		changes = append(changes, podedit.Set("metadata.labels"+podedit.Key(key), labelValue(e.Labels[key])))
-	}
-	c := editNodes("", []string{e.Object.Name}, changes...)
-	if !g.in.IsCluster {
-		c = decide("", each("kubectl label node %s", pairs, e.Object.Name))
-		c.repair[0].template += " --overwrite"
-		if replaced == "" {
-			c.Cost.Undo = "remove the label"
-		}
-	}
-	c = c.givingUp(replaced)
-	if replaced != "" || !slices.Contains(g.runsOn(s.pod), e.Object.Name) {
-		return c.unless("the label does not describe the node correctly")
-	}
-	return c.unless("the label was removed on purpose")
-}
-
-// labelValue quotes a value that YAML would read as a number, a boolean or null.
-func labelValue(value string) string {
-	if read, err := field.Value(value); err == nil && read == any(value) && value != "" {
-		return value
-	}
-	return strconv.Quote(value)
-}
-
-// free deletes the pods that are in the way, or else the resource claims that no pod uses.
-func free(e fit.Edit) (c Change) {
-	kind, refs := "resourceclaim", e.Claims
-	if len(e.Pods) > 0 {
-		kind, refs, c.Cost.Restarts = "pod", e.Pods, checks.Count(len(e.Pods), "other pod")
-	}
-	if len(e.Breaks) > 0 {
-		c.Cost.GivesUp = "the protection of " + checks.Count(len(e.Breaks), "PodDisruptionBudget")
-	}
-	for _, r := range refs {
-		if !e.Self { // else the scheduler does it
-			c.repair = append(c.repair, subject{ns: r.Namespace}.kubectl("delete %s %s", kind, r.Name))
+	case !e.Self: // else the scheduler does it
+		for _, claim := range e.Claims {
+			c.repair = append(c.repair, subject{ns: claim.Namespace}.kubectl("delete resourceclaim %s", claim.Name))
 		}
 	}
 	return c

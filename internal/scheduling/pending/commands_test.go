@@ -43,7 +43,7 @@ func TestTheCommandForEachChange(t *testing.T) {
 		manual bool
 	}{
 		{"a Deployment", web, lower, []string{"ktriage fix object deployment/web" + set}, false},
-		{"a StatefulSet waits for its Pending pod", of("StatefulSet"), lower, []string{"ktriage fix object statefulset/web" + set, "kubectl -n shop delete pod web-1"}, false},
+		{"a StatefulSet waits for its Pending pod", of("StatefulSet"), lower, []string{"ktriage fix object statefulset/web" + set, "ktriage fix evict web-1 -n shop --unscheduled"}, false},
 		{"a pod of nobody", bare, lower, []string{"kubectl -n shop get pod alone -o yaml > ktriage-pod.yaml && vi ktriage-pod.yaml && kubectl replace --force -f ktriage-pod.yaml"}, true},
 		{"a Job's template cannot be changed", of("Job"), lower,
 			[]string{"kubectl -n shop get job web -o yaml > ktriage-job.yaml && vi ktriage-job.yaml && kubectl replace --force -f ktriage-job.yaml"}, true},
@@ -63,9 +63,10 @@ func TestTheCommandForEachChange(t *testing.T) {
 		{"devices that nobody uses", web, fit.Edit{Kind: fit.FreeDevices, Claims: []fit.Ref{{Namespace: "shop", Name: "gpu"}}},
 			[]string{"kubectl -n shop delete resourceclaim gpu"}, true},
 		{"devices of a pod", web, fit.Edit{Kind: fit.FreeDevices, Pods: []fit.Ref{{Namespace: "shop", Name: "p"}}, Claims: []fit.Ref{{Namespace: "shop", Name: "gpu"}}},
-			[]string{"kubectl -n shop delete pod p"}, true},
+			[]string{}, true},
 		{"what the scheduler does itself", web, fit.Edit{Kind: fit.EvictPods, Self: true, Pods: []fit.Ref{{Namespace: "a", Name: "b"}}}, []string{}, true},
-		{"too many pods to name", web, fit.Edit{Kind: fit.EvictPods, Pods: slices.Repeat([]fit.Ref{{Namespace: "a", Name: "b"}}, mostLines+1)}, []string{}, true},
+		{"pods that can move", web, fit.Edit{Kind: fit.EvictPods, Moves: true, Pods: []fit.Ref{{Namespace: "a", Name: "b"}, {Namespace: "c", Name: "d"}, {Namespace: "a", Name: "e"}}},
+			[]string{"ktriage fix evict b e -n a", "ktriage fix evict d -n c"}, true},
 		{"a name that is none", web, fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "x; rm -rf '/'"}}, []string{`kubectl uncordon 'x; rm -rf '\''/'\'''`}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -137,7 +138,9 @@ func TestAdmit(t *testing.T) {
 			g := NotCreatedGroups(Input{Shortage: controllers.Shortage{Of: []controllers.Short{short}}, Quotas: c.quotas})[0]
 			set := &appsv1.StatefulSet{}
 			set.Spec.Template.Spec.Containers, set.Status.ReadyReplicas = c.containers, 2
-			g.Changes = g.Weigh(func(Workload) objects.Object { return set })
+			read := func(Workload) objects.Object { return set }
+			g.Changes = g.Comply(read, nil)
+			g.Changes = g.Weigh(read)
 			var got advice.Step
 			if rs := g.Admit(); len(rs) > 0 {
 				got, _ = advice.Build(command.Place{}, rs[0])

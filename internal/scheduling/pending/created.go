@@ -30,6 +30,8 @@ type refusal struct {
 	by   controllers.Refuser
 	name string // of who refuses
 	last time.Time
+	// limits is the quota that refuses. It is zero if that was not read.
+	limits controllers.Quota
 }
 
 // stale is how old a refusal is at which its workload has tried again by all
@@ -104,7 +106,7 @@ func notCreated(in Input, example string) []Group {
 		if !r.last.IsZero() {
 			x.SaidAgo = spanOf(in.Shortage.At.Sub(r.last))
 		}
-		x.Changes, x.refused = r.advise(x, in, of[key]), &r
+		x.Changes, x.refused, x.alike = r.advise(x, in, of[key]), &r, of[key]
 		x.Changes = x.Weigh(unread)
 		out = append(out, *x)
 	}
@@ -132,6 +134,11 @@ func refusals(in Input) []refusal {
 			continue // an event of then; that it lacks some now need not come of it
 		}
 		r.by, r.name = controllers.Classify(r.Message)
+		for _, q := range in.Quotas {
+			if r.by == controllers.ByQuota && q.Namespace == r.Namespace && q.Name == r.name {
+				r.limits = q
+			}
+		}
 		out = append(out, r)
 	}
 	return out
@@ -196,6 +203,10 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 	case controllers.ByWebhook, controllers.ByPolicy:
 		x.Evidence = append(x.Evidence, detail(r.Message))
 		return []Change{s.editor("change the pod template to pass admission")}
+	case controllers.ByInvalid:
+		if r.Kind == "StatefulSet" && len(r.Name) > longestStatefulSetName {
+			return []Change{decide(fmt.Sprintf("create the StatefulSet again with a name of at most %d characters", longestStatefulSetName))}
+		}
 	case controllers.ByPermission:
 		if principal.IsEverybody(principal.DeniedIn(r.Message)) {
 			return see("give the controller valid credentials of its own", sh("ktriage doctor"))
@@ -204,6 +215,9 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 	}
 	return []Change{s.editor("correct the pod template, or the default that it was given")}
 }
+
+// longestStatefulSetName leaves room for the hash in the 63 characters of the label controller-revision-hash.
+const longestStatefulSetName = 52
 
 // asked reads the numbers of a pod that a quota refused: its own demand of what
 // there is too little of.
@@ -215,7 +229,7 @@ var asked = lazyregexp.New(`exceeded quota: [^,]+, requested: (.*?), used: (.*?)
 // raised to.
 func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	s := r.subject()
-	if _, rest, ok := strings.Cut(r.Message, "must specify "); ok {
+	if _, rest, ok := strings.Cut(r.Message, mustSpecify); ok {
 		x.Cause = fmt.Sprintf("quota %q requires the pods to specify %s", r.name, strings.ReplaceAll(rest, " for: ", " for container "))
 		x.lacksResources = true
 		return []Change{s.editor("add the missing requests or limits to the pod template, or give the namespace a LimitRange with defaults")}
@@ -281,13 +295,17 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	}
 	if len(short) == 0 {
 		x.Cause = fmt.Sprintf("quota %q did not allow them %s, but has room for one more now; the controller tries again within 16m", r.name, ago(in.Shortage.At, r.last))
-		return nil
+		x.Unproved = i < 0
+		return []Change{{Summary: "make the controller retry now", Cost: effect.Harmless, repair: []line{{action: new(edit.Retry)}}}}
 	}
 	x.Cause = fmt.Sprintf("quota %q %s (%s)", r.name, state, strings.Join(short, "; "))
 	x.Unproved = i < 0
+	raising := Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(
+		fmt.Sprintf("raise %s in quota %s, to make room for %s", phrase.And(to), r.name, howMany(missing)),
+		effect.Cost{Undo: effect.Journal, GivesUp: "the namespace's limit of " + strings.Join(from, " and ")}, raise...)
+	raising.editsPolicy = true
 	return []Change{
-		Workload{Kind: "ResourceQuota", Namespace: r.Namespace, Name: r.name}.edits(fmt.Sprintf("raise %s in quota %s, to make room for %s", phrase.And(to), r.name, howMany(missing)),
-			effect.Cost{Undo: effect.Journal, GivesUp: "the namespace's limit of " + strings.Join(from, " and ")}, raise...),
+		raising,
 		decide("or delete pods that are no longer needed").after("list the pods that use the quota", s.kubectl("get pods").limited()),
 	}
 }
@@ -381,6 +399,8 @@ func (r refusal) withinLimits(template *corev1.PodSpec) Change {
 // TemplateIn returns the pod spec of a workload, or nil.
 func TemplateIn(o objects.Object) *corev1.PodSpec {
 	switch o := o.(type) {
+	case *appsv1.Deployment:
+		return &o.Spec.Template.Spec
 	case *appsv1.ReplicaSet:
 		return &o.Spec.Template.Spec
 	case *appsv1.StatefulSet:

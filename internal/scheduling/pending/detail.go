@@ -3,7 +3,6 @@ package pending
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -178,12 +177,11 @@ func (g *grouper) labelled(x Group, n fit.Group, expression string) string {
 	return "no node has the label " + key
 }
 
+// values is rawValues for a reader.
 func (g *grouper) values(key string) []string {
-	values := map[string]bool{}
-	for _, n := range g.in.World.Nodes {
-		if v, ok := n.Labels[key]; ok {
-			values[cmp.Or(v, `""`)] = true
-		}
+	values := g.rawValues(key)
+	for i := range values {
+		values[i] = cmp.Or(values[i], `""`)
 	}
-	return slices.Sorted(maps.Keys(values))
+	return values
 }

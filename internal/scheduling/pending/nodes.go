@@ -22,6 +22,8 @@ const (
 	mostReopened = 100
 	// closedTogether is the time within which nodes count as closed by the same operation (heuristic).
 	closedTogether = 10 * time.Minute
+	// closedLongAgo is how long before the pods began to wait a node must have been closed for that to count as deliberate (heuristic).
+	closedLongAgo = 24 * time.Hour
 
 	// The fields that close a node, as managedFields names them.
 	cordonField = "f:unschedulable"
@@ -57,7 +59,7 @@ func editNodes(summary string, names []string, changes ...edit.Change) Change {
 	l := Workload{Kind: "Node", Name: names[0]}.fix(changes...)
 	if len(names) > 1 {
 		isUnusable := func(name string) bool { return !command.Usable(name) }
-		l = line{nodes: &edit.Nodes{Names: names, Changes: changes}, withheld: slices.ContainsFunc(names, isUnusable)}
+		l = line{action: &edit.Nodes{Names: names, Changes: changes}, withheld: slices.ContainsFunc(names, isUnusable)}
 	}
 	c := decide(summary, l)
 	c.Cost.Undo = effect.Journal
@@ -89,6 +91,21 @@ func (e nodeEditor) untaint(summary string, taint fit.Taint, names ...string) Ch
 	return c.givingUp(podedit.Isolation(taint.Key))
 }
 
+// reopen writes the model's edit of one node. If the node was probably closed on purpose, that is no step of a plan.
+func (e nodeEditor) reopen(proved fit.Edit, isDeliberate bool) (c Change) {
+	name := proved.Object.Name
+	e.isCluster = e.isCluster && !isDeliberate
+	if proved.Kind == fit.Uncordon {
+		c = e.uncordon("", name)
+	} else {
+		c = e.untaint("", *proved.Taint, name).unless(meantToRepel)
+	}
+	if isDeliberate {
+		return c.when("node " + name + " was not closed on purpose, although it seems so")
+	}
+	return c
+}
+
 func kubectlUntaint(taint fit.Taint, names []string) line {
 	if taint.Effect == "" {
 		return each("kubectl taint nodes", slices.Concat(names, []string{taint.Key + "-"}))
@@ -111,12 +128,13 @@ func (x Group) reopening(proved fit.Change) (Change, bool) {
 	}
 	needed := slices.Clone(names)
 	closed, isTimed := x.closedAlike(first)
-	if len(closed) > 0 {
-		names = closed
-	}
-	if len(names) == 1 && slices.Equal(names, needed) {
+	isReserved := first.Kind == fit.RemoveTaint && reserves(first.Taint.Key)
+	names = slices.DeleteFunc(closed, func(name string) bool { return isReserved && !slices.Contains(needed, name) })
+	helps := func(name string) bool { return slices.Contains(needed, name) || x.isOnlyClosed(name) }
+	if !slices.ContainsFunc(names, helps) || (len(names) == 1 && slices.Equal(names, needed)) {
 		return Change{}, false
 	}
+	names = names[:min(len(names), mostReopened)]
 	left := 0
 	nodes := "nodes " + checks.List(names, 3)
 	if len(names) == 1 {
@@ -166,14 +184,32 @@ func stillPending(pods int) string {
 	return "; this alone still leaves " + checks.Count(pods, "pod") + " Pending"
 }
 
-// closedAlike returns the pod's candidate nodes if the cordon or the taint that an edit removes closes all of them,
-// filtered by closedAtOnce. It returns none for a taint that reserves a pool.
+// isOnlyClosed reports whether nothing but a cordon or a taint keeps the pod off a candidate node.
+func (x Group) isOnlyClosed(node string) bool {
+	isOther := func(f fit.Failure) bool { return f.Taint == nil && f.Plugin != fit.NodeUnschedulable }
+	return slices.ContainsFunc(x.near, func(n fit.Group) bool {
+		return slices.Contains(n.Nodes, node) && !slices.ContainsFunc(n.Failures, isOther)
+	})
+}
+
+// keptClosed returns the nodes that a change reopens, although closedAtOnce leaves them out.
+func (x Group) keptClosed(c fit.Change) (names []string) {
+	for _, e := range c.Edits {
+		if e.Kind != fit.Uncordon && e.Kind != fit.RemoveTaint {
+			continue
+		}
+		if closed, _ := x.closedAlike(e); !slices.Contains(closed, e.Object.Name) {
+			names = append(names, e.Object.Name)
+		}
+	}
+	return names
+}
+
+// closedAlike returns the node of an edit and the pod's candidate nodes that have the same cordon or taint, filtered by
+// closedAtOnce.
 func (x Group) closedAlike(e fit.Edit) (names []string, isTimed bool) {
 	field := cordonField
 	if e.Kind == fit.RemoveTaint {
-		if reserves(e.Taint.Key) {
-			return nil, false
-		}
 		field = taintsField
 	}
 	isClosed := func(node *corev1.Node) bool {
@@ -184,34 +220,35 @@ func (x Group) closedAlike(e fit.Edit) (names []string, isTimed bool) {
 			return t.Key == e.Taint.Key && t.Value == e.Taint.Value && string(t.Effect) == e.Taint.Effect
 		})
 	}
-	var closed []*corev1.Node
+	isWanted := map[string]bool{e.Object.Name: true}
 	for _, candidates := range x.near {
 		if standingOf(candidates) == controlPlane {
 			continue
 		}
 		for _, name := range candidates.Nodes {
-			node := x.nodeEditor.node(name)
-			if !isClosed(node) {
-				return nil, false
-			}
-			closed = append(closed, node)
+			isWanted[name] = true
 		}
 	}
-	names, isTimed = closedAtOnce(closed, field)
+	isLeftOut := func(node *corev1.Node) bool { return !isWanted[node.Name] || !isClosed(node) }
+	names, isTimed = closedAtOnce(slices.DeleteFunc(slices.Clone(x.nodeEditor.nodes), isLeftOut), field, x.Since)
 	slices.Sort(names)
-	return names[:min(len(names), mostReopened)], isTimed
+	return names, isTimed
 }
 
-// closedAtOnce returns the nodes that the latest operation on a field has closed. It leaves out a node that is failing
-// or being removed, one that was closed long before the others, and one whose time is unknown.
+// closedAtOnce is the rule for which nodes a plan may reopen: those that the latest operation on a field has closed.
+// It leaves out a node that is failing or being removed, and one whose time is unknown. It also leaves out one that was
+// closed long before the others, or long before the pods began to wait.
 // If no node's time is known, it leaves out only the first sort, and isTimed is false.
-func closedAtOnce(nodes []*corev1.Node, field string) (names []string, isTimed bool) {
+func closedAtOnce(nodes []*corev1.Node, field string, waitingSince time.Time) (names []string, isTimed bool) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), isLeaving)
 	var newest time.Time
 	for _, node := range nodes {
 		if at := lastWritten(node, field); at.After(newest) {
 			newest = at
 		}
+	}
+	if !newest.IsZero() && waitingSince.Sub(newest) > closedLongAgo {
+		return nil, true
 	}
 	for _, node := range nodes {
 		if newest.Sub(lastWritten(node, field)) <= closedTogether {
@@ -241,6 +278,6 @@ func lastWritten(node *corev1.Node, field string) (newest time.Time) {
 
 // editsSameNodes reports whether two changes make the same edit on the same nodes.
 func (c Change) editsSameNodes(other Change) bool {
-	reopens := c.Edits[0].Kind == fit.Uncordon || c.Edits[0].Kind == fit.RemoveTaint
+	reopens := slices.Contains([]fit.ChangeKind{fit.Uncordon, fit.RemoveTaint, fit.AddLabel}, c.Edits[0].Kind)
 	return reopens && len(c.repair) > 0 && reflect.DeepEqual(c.repair, other.repair)
 }

@@ -67,8 +67,14 @@ func TestNodesThatWereClosedTogetherAreReopenedTogether(t *testing.T) {
 			edit: fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "c"}},
 			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
 		},
-		{name: "one has another value", edit: untaint, third: cordonedNode("c", 0, otherValue)},
-		{name: "one is open", edit: uncordon, third: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "c"}}},
+		{
+			name: "one has another value", edit: untaint, third: cordonedNode("c", 0, otherValue),
+			want: []string{"ktriage fix nodes a b --remove 'spec.taints[key=example.com/maintenance]'"},
+		},
+		{
+			name: "one is open", edit: uncordon, third: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "c"}},
+			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
+		},
 		{
 			name: "all are tainted", edit: untaint, third: cordonedNode("c", 0, maintenance),
 			want: []string{"ktriage fix nodes a b c --remove 'spec.taints[key=example.com/maintenance]'"},
@@ -142,5 +148,57 @@ func TestLeavingAndOldNodesStayCordoned(t *testing.T) {
 	change, _ := g.reopen(Group{said: []pods.Reason{{Kind: pods.Cordoned, Nodes: 3}}})
 	if got := change.settled().Commands; !slices.Equal(got, []string{"kubectl uncordon a"}) {
 		t.Errorf("got %q", got)
+	}
+}
+
+// clusterWith returns what is said of a pod that has just begun to wait, beside some nodes.
+func clusterWith(pod *corev1.Pod, nodes ...*corev1.Node) Group {
+	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)
+	for _, node := range nodes {
+		node.Status.Allocatable = amounts("cpu=4,pods=110")
+	}
+	pod.Name, pod.Namespace = "web-1", "shop"
+	waiter := pods.Waiter{Namespace: "shop", Name: "web-1", Cause: pods.Unschedulable, Since: now, Owner: pods.Owner{Kind: "Deployment", Name: "web"}}
+	world := &placement.World{Cluster: fit.Cluster{Nodes: nodes, Pods: []*corev1.Pod{pod}}, SeenNodes: nodes}
+	return Groups(Input{IsCluster: true, World: world, Waiters: pods.Waiters{At: now, Pods: []pods.Waiter{waiter}}})[0]
+}
+
+func TestNoPlanReopensANodeThatWasClosedLongAgo(t *testing.T) {
+	for ago, want := range map[time.Duration]bool{time.Hour: true, 30 * 24 * time.Hour: false} {
+		tainted := cordonedNode("a", ago, corev1.Taint{Key: "example.com/retired", Effect: corev1.TaintEffectNoSchedule})
+		tainted.Spec.Unschedulable = false
+		tainted.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`{"f:spec":{"f:taints":{}}}`)
+		for _, node := range []*corev1.Node{cordonedNode("a", ago), tainted} {
+			changes := clusterWith(new(corev1.Pod), node).Changes
+			isPlanned := func(c Change) bool {
+				return strings.Contains(strings.Join(c.Commands, " "), "ktriage fix object node/a")
+			}
+			if isPlanned(changes[0]) != want || slices.ContainsFunc(changes, isPlanned) != want {
+				t.Errorf("closed %s ago: got %+v", ago, changes)
+			}
+		}
+	}
+}
+
+func TestClosedToAll(t *testing.T) {
+	tainted := func(key string) *corev1.Node {
+		return &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule}}}}
+	}
+	controlPlane := tainted("node-role.kubernetes.io/control-plane")
+	tolerant := &corev1.Pod{Spec: corev1.PodSpec{NodeName: "a", Tolerations: []corev1.Toleration{{Key: "team"}}}}
+	for name, c := range map[string]struct {
+		nodes []*corev1.Node
+		want  bool
+	}{
+		"all workers are cordoned":   {[]*corev1.Node{controlPlane, cordonedNode("a", 0)}, true},
+		"one is open":                {[]*corev1.Node{cordonedNode("a", 0), {}}, false},
+		"a taint that none tolerate": {[]*corev1.Node{controlPlane, tainted("maintenance")}, true},
+		"a taint that reserves":      {[]*corev1.Node{tainted("team")}, false},
+		"there are no workers":       {[]*corev1.Node{controlPlane}, false},
+	} {
+		world := placement.World{SeenNodes: c.nodes, Cluster: fit.Cluster{Pods: []*corev1.Pod{tolerant}}}
+		if got := IsClosedToAll(world); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }

@@ -13,15 +13,20 @@
 //
 // Changes come in this order:
 //
-//   - Undo the origin: a rollout, or the webhook, policy, RuntimeClass or LimitRange that injected the constraint.
+//   - Correct the webhook, policy, RuntimeClass or LimitRange that injected the constraint.
 //   - Provide what an unbound claim or the autoscaler needs.
+//   - Reopen the nodes that were closed together: uncordon them, repair them, restore their label, or remove a taint that
+//     is new or on every worker.
+//   - Correct an obvious typo in a request or a selector.
 //   - Set maxSurge to 0, if a rollout waits for its own old pod.
-//   - Reopen a node: uncordon it, repair it, restore its label, or remove a taint that is new or on every worker.
+//   - Move pods that fit on other nodes, and lose nothing by an eviction.
+//   - Take back the constraint that a stuck rollout has brought.
+//   - Say how much capacity is missing. A lower request is only the alternative to that.
 //   - Make the smallest edit that places all replicas, then one that places some.
-//   - Make room, add a node, or halve a request that fits an empty node.
+//   - Reopen a node that was probably closed on purpose.
 //   - Use nodes that are not meant for the pod, the control plane last.
 //
-// The model verifies the last four, with up to 200 replicas; pods with claims are simulated singly. Adding a node and
+// The model verifies its edits with up to 200 replicas; pods with claims are simulated singly. Adding a node and
 // scaling down precede giving up a guarantee. Scaling down is not offered during a rollout, or if a StatefulSet would
 // lose a running pod. Cordons and the taints of node conditions are never tolerated. A StatefulSet's Pending pod is
 // deleted after an edit, as its controller would wait for it.
@@ -129,21 +134,24 @@ type Group struct {
 	// Since is when the first pod was blocked; zero if unknown.
 	Since time.Time `json:"-"`
 
-	key        string
-	pod        pods.Waiter // the example
-	owners     map[Workload]int
-	samples    []Group       // one unschedulable pod each, of the first few workloads
-	victims    []*corev1.Pod // that it preempts and that do not go
-	said       []pods.Reason // the scheduler's reasons, the deciding one first
-	near       []fit.Group   // the nodes that are candidates, the nearest first
-	stall      stall         // why its kubelet does not start it
-	span       span
-	refused    *refusal // the example, if its pods were not created
-	siblings   siblings
-	nodeEditor nodeEditor
-	displacer  *Displacer
-	quota      bool   // a storage quota may have rejected its missing claim
-	claim      string // whose volume is being made for it
+	key      string
+	pod      pods.Waiter // the example
+	owners   map[Workload]int
+	samples  []Group       // one unschedulable pod each, of the first few workloads
+	victims  []*corev1.Pod // that it preempts and that do not go
+	said     []pods.Reason // the scheduler's reasons, the deciding one first
+	near     []fit.Group   // the nodes that are candidates, the nearest first
+	stall    stall         // why its kubelet does not start it
+	span     span
+	refused  *refusal  // the example, if its pods were not created
+	alike    []refusal // all workloads whose pods were not created
+	siblings siblings
+	// isDedicated is grouper.isDedicated for the example. It is nil until the changes are worked out.
+	isDedicated func(node string, taint fit.Taint) bool
+	nodeEditor  nodeEditor
+	displacer   *Displacer
+	quota       bool   // a storage quota may have rejected its missing claim
+	claim       string // whose volume is being made for it
 }
 
 // Pod returns the example. It is zero for pods that were not created.
@@ -242,6 +250,7 @@ func (t Table) Advise(id string) (Group, bool) {
 	x.pod, x.Example, x.Pods = w, id, 1
 	if all := t.grouper.by[x.key]; all != nil {
 		x.Pods, x.owners, x.Workloads, x.More = all.Pods, all.owners, all.Workloads, all.More
+		x.samples = all.samples
 	}
 	t.grouper.detail(&x)
 	t.grouper.changes(&x)

@@ -2,8 +2,10 @@ package pending
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
@@ -41,4 +43,85 @@ func relaxPodSecurity(namespace, present string, rejected []refusal) Change {
 		return c.when("the pods need those privileges, and you trust everyone who can create pods there")
 	}
 	return c.when("the pods have to start before their template can be corrected")
+}
+
+// The parts of `violates PodSecurity "restricted:latest": NAME (DETAILS), NAME (DETAILS)`.
+var (
+	violations    = lazyregexp.New(`violates PodSecurity "[^"]*": ((?:[^()]+ \([^()]*\)(?:, )?)+)$`)
+	violation     = lazyregexp.New(`(?:^|, )([^()]+?) \(([^()]*)\)`)
+	demand        = lazyregexp.New(`containers? ((?:"[^"]+"(?:, )?)+) must (.*)`)
+	hostNamespace = lazyregexp.New(`(host(?:Network|PID|IPC))=true`)
+	quotedWord    = lazyregexp.New(`"([^"]+)"`)
+)
+
+// meetPodSecurity returns the change that ends every violation that the error lists. There is none if only the pod's
+// owner can end one, as with a hostPath volume. A DaemonSet keeps its privileges, because node agents need them.
+func (a applicant) meetPodSecurity() (Change, bool) {
+	list := violations().FindStringSubmatch(a.Message)
+	if list == nil {
+		return Change{}, false
+	}
+	var changes []edit.Change
+	for _, m := range violation().FindAllStringSubmatch(list[1], -1) {
+		for detail := range strings.SplitSeq(m[2], "; ") {
+			own := a.endViolation(detail)
+			if len(own) == 0 {
+				return Change{}, false
+			}
+			changes = append(changes, own...)
+		}
+	}
+	isRemoval := func(c edit.Change) bool { return c.Op == edit.Remove }
+	takesPrivileges := slices.ContainsFunc(changes, isRemoval)
+	if takesPrivileges && a.Kind == "DaemonSet" {
+		return Change{}, false
+	}
+	s := a.subject()
+	level, _, _ := strings.Cut(a.name, ":")
+	c := s.patch("set the securityContext of "+s.holder()+" to meet the Pod Security level "+level, changes...)
+	if takesPrivileges {
+		return c.unless("the pods need those privileges").givingUp("the privileges that the pods ask for"), true
+	}
+	return c.unless("the image runs as root, or needs a capability"), true
+}
+
+// endViolation returns the changes for one detail of a violation, or none.
+func (a applicant) endViolation(detail string) (changes []edit.Change) {
+	for _, m := range hostNamespace().FindAllStringSubmatch(detail, -1) {
+		changes = append(changes, edit.Change{Op: edit.Remove, Name: m[1]})
+	}
+	m := demand().FindStringSubmatch(detail)
+	if m == nil || strings.HasPrefix(detail, "pod and ") {
+		return changes
+	}
+	containers := podedit.Containers(a.template)
+	for _, name := range quotedWord().FindAllStringSubmatch(m[1], -1) {
+		i := slices.IndexFunc(containers, func(c podedit.Container) bool { return c.Name == name[1] })
+		if i < 0 { // a webhook injects it
+			return nil
+		}
+		changes = append(changes, podedit.Below(containers[i].Path+".securityContext", meetDemand(m[2]))...)
+	}
+	return changes
+}
+
+// meetDemand returns the changes of a container's securityContext for what follows "must".
+func meetDemand(demand string) (changes []edit.Change) {
+	switch {
+	case demand == "set securityContext.allowPrivilegeEscalation=false":
+		changes = append(changes, podedit.Set("allowPrivilegeEscalation", "false"))
+	case demand == `set securityContext.capabilities.drop=["ALL"]`:
+		changes = append(changes, podedit.Set("capabilities.drop", "[ALL]"))
+	case demand == "set securityContext.runAsNonRoot=true":
+		changes = append(changes, podedit.Set("runAsNonRoot", "true"))
+	case strings.HasPrefix(demand, `set securityContext.seccompProfile.type to "RuntimeDefault"`):
+		changes = append(changes, podedit.Set("seccompProfile.type", "RuntimeDefault"))
+	case demand == "not set securityContext.privileged=true":
+		changes = append(changes, edit.Change{Op: edit.Remove, Name: "privileged"})
+	case strings.HasSuffix(demand, " in securityContext.capabilities.add"):
+		for _, capability := range quotedWord().FindAllStringSubmatch(demand, -1) {
+			changes = append(changes, edit.Change{Op: edit.Remove, Name: "capabilities.add[=" + capability[1] + "]"})
+		}
+	}
+	return changes
 }

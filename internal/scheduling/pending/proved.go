@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
@@ -25,11 +24,12 @@ type merit int
 
 const (
 	restores merit = iota // undoes what closed a node that is meant for the pod
+	moves                 // evicts pods that fit on other nodes
 	plain
 	narrow      // helps one of several workloads
 	partial     // leaves pods Pending
 	doubtful    // takes from the pod or from others what they probably need
-	overreaches // takes it from all pods of a DaemonSet, or ends a pod for good, for the sake of one node
+	overreaches // takes it from all pods of a DaemonSet, or reopens a node that was closed on purpose
 	strays      // brings the pod to nodes that are not meant for it
 	trespasses  // or to the control plane
 	useless
@@ -38,22 +38,33 @@ const (
 // proved returns the model's changes for a group, in the order in which an operator would try them.
 func (g *grouper) proved(x *Group, s subject) (out []Change) {
 	x.nodeEditor = g.nodeEditor()
+	x.isDedicated = func(node string, t fit.Taint) bool { return g.isDedicated(s.pod, node, t) }
 	ways := g.model.WaysFor(s.pod, replicas(*x))
 	if len(ways.Changes) == 0 && ways.None != "" {
 		x.Evidence = append(x.Evidence, "no change is proposed: "+ways.None)
 	}
-	cs := slices.Clone(ways.Changes)
-	slices.SortStableFunc(cs, func(a, b fit.Change) int { return cmp.Compare(g.merit(*x, s, a), g.merit(*x, s, b)) })
+	type rated struct {
+		fit.Change
+		merit merit
+	}
+	var all []rated
+	for _, c := range ways.Changes {
+		all = append(all, rated{c, g.merit(*x, s, c)})
+	}
+	slices.SortStableFunc(all, func(a, b rated) int { return cmp.Compare(a.merit, b.merit) })
+	out = g.restoreLabels(*x, s, ways.Changes)
 	sorts := map[string]int{}
-	for _, c := range cs {
+	for _, r := range all {
+		c, m := r.Change, r.merit
 		var sort []string
 		for _, e := range c.Edits {
 			sort = append(sort, string(e.Kind)+e.Of+e.Resource)
 		}
-		key, m := strings.Join(sort, " "), g.merit(*x, s, c)
+		key := strings.Join(sort, " ")
 		if sorts[key]++; sorts[key] > maxAlike || m == useless {
 			continue
 		}
+		s.keptClosed = x.keptClosed(c)
 		change := g.change(s, c)
 		if all, ok := x.reopening(c); ok && m == restores {
 			change = all
@@ -61,6 +72,7 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		if slices.ContainsFunc(out, change.editsSameNodes) {
 			continue
 		}
+		change.restores, change.keepsRollout = m == restores, m == moves
 		change.astray, change.weak = m >= strays, m >= doubtful || change.guarded || !s.templated() && c.Harm == fit.PodOnly
 		change.sacrifice = m != restores && slices.ContainsFunc(c.Edits, func(e fit.Edit) bool { return g.sacrifices(*x, s, e) })
 		if m >= doubtful {
@@ -70,8 +82,8 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 			change = change.unless(needsMore).givingUp(s.lostReservation(c.Edits[i].Resource))
 		}
 		for _, e := range c.Edits {
-			if s.owner.Kind == "DaemonSet" && len(e.Pods) > 0 && !e.Self {
-				change = change.givingUp(lostByDeleting(g.residents(*x, e.Pods), e))
+			if e.Moves {
+				change = change.givingUp(g.lostByMoving(g.residents(*x, e.Pods)))
 			}
 		}
 		if m == trespasses {
@@ -95,10 +107,13 @@ func (c Change) addsNode() bool {
 // sacrifices reports whether an edit gives up a guarantee that somebody meant to have.
 func (g *grouper) sacrifices(x Group, s subject, e fit.Edit) bool {
 	switch {
+	case e.Kind == fit.Tolerate && x.onEveryWorker(e.Taint.Key): // there is no other place for the pod
+		return false
 	case e.Kind == fit.Tolerate: // unless the pod selects those nodes
-		a := s.pod.Spec.Affinity
-		return len(s.pod.Spec.NodeSelector) == 0 && (a == nil || a.NodeAffinity == nil) ||
-			slices.ContainsFunc(x.near, func(n fit.Group) bool { return standingOf(n) != tainted })
+		isUntainted := func(n fit.Group) bool {
+			return !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil })
+		}
+		return !selectsNodes(s.pod) || slices.ContainsFunc(x.near, isUntainted)
 	case e.TaintsPolicy != "": // unless only the control plane ceases to count
 		return slices.ContainsFunc(x.Verdict.Groups, func(n fit.Group) bool {
 			return standingOf(n) != controlPlane && slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil })
@@ -135,6 +150,11 @@ func (g *grouper) merit(x Group, s subject, c fit.Change) merit {
 	for _, e := range c.Edits {
 		m = max(m, g.meritOf(x, s, e))
 	}
+	if len(x.keptClosed(c)) > 0 {
+		if _, hasOthers := x.reopening(c); !hasOthers || m != restores {
+			m = max(m, overreaches)
+		}
+	}
 	switch added := c.Edits[len(c.Edits)-1].Kind == fit.AddNode; {
 	case added:
 	case len(x.near) > 0 && len(x.Verdict.Blocked) == 0 && !x.isCandidate(c.Node):
@@ -148,14 +168,13 @@ func (g *grouper) merit(x Group, s subject, c fit.Change) merit {
 }
 
 func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
-	home := slices.Contains(g.runsOn(s.pod), e.Object.Name)
 	switch e.Kind {
 	case fit.Uncordon, fit.MendNode:
 		return restores
 	case fit.Tolerate, fit.RemoveTaint:
-		return g.taintMerit(x, e, home)
+		return g.taintMerit(x, s, e)
 	case fit.AddLabel:
-		if home {
+		if g.hadLabels(s, e) {
 			return restores
 		}
 		if g.relabels(e) {
@@ -179,36 +198,14 @@ func (g *grouper) meritOf(x Group, s subject, e fit.Edit) merit {
 	case len(e.Pods) == 0 || e.Self:
 	case g.onlySiblings(x, e.Pods): // their replacements would wait instead
 		return useless
-	case s.owner.Kind == "DaemonSet" && !areReplaceable(g.residents(x, e.Pods), e):
-		return overreaches
-	default:
+	case e.Moves:
+		return moves
+	case e.Kind == fit.FreeVolume, e.Kind == fit.FreeDevices: // nothing else helps, and it has no command
 		return doubtful
+	default:
+		return useless
 	}
 	return plain
-}
-
-// areReplaceable reports whether the pods that an edit stops are replicas, and no disruption budget forbids that.
-func areReplaceable(stopped []*corev1.Pod, e fit.Edit) bool {
-	return len(e.Breaks) == 0 && areReplicas(stopped, e)
-}
-
-// areReplicas reports whether each pod that an edit stops is known to be replaced. A Job's pod would lose its work, and
-// count as a failure.
-func areReplicas(stopped []*corev1.Pod, e fit.Edit) bool {
-	isSingle := func(p *corev1.Pod) bool {
-		owner := metav1.GetControllerOf(p)
-		return owner == nil || !slices.Contains([]string{"ReplicaSet", "ReplicationController", "StatefulSet"}, owner.Kind)
-	}
-	return len(stopped) == len(e.Pods) && !slices.ContainsFunc(stopped, isSingle)
-}
-
-// lostByDeleting says what the pods that an edit stops may lose. The model has neither the emptyDir volumes nor the
-// constraints of a running pod, so it cannot rule out either loss.
-func lostByDeleting(stopped []*corev1.Pod, e fit.Edit) string {
-	if !areReplicas(stopped, e) {
-		return "each deleted pod with its work and its emptyDir data, as it may not be created again"
-	}
-	return "any emptyDir data of each deleted pod, whose replacement stays Pending if no other node fits it"
 }
 
 // relabels reports whether a label says something about the nodes that an edit would falsify.
@@ -221,7 +218,8 @@ func (g *grouper) relabels(e fit.Edit) bool {
 	return false
 }
 
-func (g *grouper) taintMerit(x Group, e fit.Edit, home bool) merit {
+func (g *grouper) taintMerit(x Group, s subject, e fit.Edit) merit {
+	home := slices.Contains(g.runsOn(s.pod), e.Object.Name)
 	key, removes := e.Taint.Key, e.Kind == fit.RemoveTaint
 	everywhere := x.onEveryWorker(key)
 	switch {
@@ -229,6 +227,8 @@ func (g *grouper) taintMerit(x Group, e fit.Edit, home bool) merit {
 		return useless
 	case kube.IsControlPlaneTaint(key) && (removes || everywhere || !x.selectsControlPlane()):
 		return trespasses
+	case removes && g.isDedicated(s.pod, e.Object.Name, *e.Taint):
+		return doubtful
 	case removes && (home || everywhere && !reserves(key)): // a taint on every worker reserves nothing
 		return restores
 	case removes:

@@ -15,7 +15,7 @@ func TestAQuotaPatchOnlyRaises(t *testing.T) {
 	}{
 		{"requests.cpu=2", 2, `spec.hard["requests.cpu"]=3500m`},
 		{"requests.cpu=2", 0, `spec.hard["requests.cpu"]=2500m`},
-		{"pods=50", 2, ""}, // the CPU limit was removed after the rejection
+		{"pods=50", 2, "retry-workloads"}, // the CPU limit was removed after the rejection
 	} {
 		r := refusal{name: "small"}
 		r.Namespace, r.Missing = "shop", c.missing
@@ -23,7 +23,7 @@ func TestAQuotaPatchOnlyRaises(t *testing.T) {
 		q := controllers.Quota{Namespace: "shop", Name: "small", Hard: amounts(c.hard), Used: amounts("requests.cpu=1500m")}
 		var g Group
 		g.Changes = r.quota(&g, Input{Quotas: []controllers.Quota{q}}, []refusal{r})
-		if (len(g.Changes) > 0) != (c.want != "") || c.want != "" && !strings.Contains(g.Changes[0].settled().Commands[0], c.want) {
+		if !strings.Contains(g.Changes[0].settled().Commands[0], c.want) {
 			t.Errorf("%+v: got %+v", c, g.Changes)
 		}
 	}

@@ -37,15 +37,16 @@ func lookEvents(s subject) line { return s.describe().titled("read the pod's eve
 func lookNowhere(subject) line { return line{} }
 
 var (
-	lookNodes      = listing("list the nodes", "get nodes")
-	lookLabels     = listing("list the nodes' labels", "get nodes --show-labels")
-	lookTaints     = listing("list the nodes' taints", "get nodes -o 'custom-columns=NODE:.metadata.name,TAINTS:.spec.taints[*].key'")
-	lookPods       = inNamespace("see where the pods run", "get pods -o wide --show-labels")
-	lookClaims     = inNamespace("read the claims' events", "get events --field-selector involvedObject.kind=PersistentVolumeClaim")
-	lookUsers      = inNamespace("see which pods use each claim", "get pods -o 'custom-columns=POD:.metadata.name,CLAIMS:.spec.volumes[*].persistentVolumeClaim.claimName'")
-	lookVolumes    = inNamespace("compare the claims with the volumes and classes", "get pvc,storageclasses,pv")
-	lookVolumeSite = listing("see where each volume is", "get pv -o 'custom-columns=PV:.metadata.name,CLAIM:.spec.claimRef.name,AT:.spec.nodeAffinity.required.nodeSelectorTerms'")
-	lookDevices    = inNamespace("list the resource claims and devices", "get resourceclaims,resourceclaimtemplates,deviceclasses,resourceslices")
+	lookNodes           = listing("list the nodes", "get nodes")
+	lookLabels          = listing("list the nodes' labels", "get nodes --show-labels")
+	lookTaints          = listing("list the nodes' taints", "get nodes -o 'custom-columns=NODE:.metadata.name,TAINTS:.spec.taints[*].key'")
+	lookLabelsAndTaints = listing("list the nodes' taints and labels", "get nodes -o 'custom-columns=NODE:.metadata.name,TAINTS:.spec.taints[*].key,LABELS:.metadata.labels'")
+	lookPods            = inNamespace("see where the pods run", "get pods -o wide --show-labels")
+	lookClaims          = inNamespace("read the claims' events", "get events --field-selector involvedObject.kind=PersistentVolumeClaim")
+	lookUsers           = inNamespace("see which pods use each claim", "get pods -o 'custom-columns=POD:.metadata.name,CLAIMS:.spec.volumes[*].persistentVolumeClaim.claimName'")
+	lookVolumes         = inNamespace("compare the claims with the volumes and classes", "get pvc,storageclasses,pv")
+	lookVolumeSite      = listing("see where each volume is", "get pv -o 'custom-columns=PV:.metadata.name,CLAIM:.spec.claimRef.name,AT:.spec.nodeAffinity.required.nodeSelectorTerms'")
+	lookDevices         = inNamespace("list the resource claims and devices", "get resourceclaims,resourceclaimtemplates,deviceclasses,resourceslices")
 )
 
 // byReason is what to do about each of the scheduler's reasons, found by a part of its text as
@@ -116,6 +117,10 @@ func reasonAdvice(x Group, s subject) Change {
 			l = lookNodes
 		case r.Kind == pods.Cordoned && r.Nodes > 0:
 			options = slices.Insert(options, 0, "uncordon the "+checks.Count(r.Nodes, "cordoned node")+" if maintenance is over")
+		case r.Kind == pods.Taint && key == "" && reasons[0].Kind == pods.Placement && reasons[0].Detail != pods.MatchesNoNode:
+			// The scheduler tests taints before selectors, so one of these nodes may match.
+			options = slices.Insert(options, 0, "add a toleration to "+s.holder()+" if a tainted node matches its selector")
+			l = lookLabelsAndTaints
 		case r.Kind == pods.Taint && key != "" && reasons[0].Kind == pods.Placement && reasons[0].Permanent() && !kube.IsManagedTaint(key):
 			provisos = append(provisos, "if the pod is meant for the nodes with the taint "+key+", it needs a toleration")
 		}
@@ -154,7 +159,7 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 	if cordon {
 		field = cordonField
 	}
-	names, isTimed := closedAtOnce(closed, field)
+	names, isTimed := closedAtOnce(closed, field, x.Since)
 	if len(names) == 0 || len(names) > mostReopened {
 		return Change{}, false
 	}

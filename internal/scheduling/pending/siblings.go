@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
@@ -78,31 +79,49 @@ func (s subject) scaleDown() []Change {
 
 // surge returns the change for a rolling update whose new pod needs the place of an old one.
 func (g *grouper) surge(x Group, s subject) []Change {
-	if x.pod.Owner.Kind != "Deployment" || len(x.near) == 0 || len(x.Verdict.Blocked) > 0 {
+	if (s.owner.Kind != "Deployment" && s.owner.Kind != "DaemonSet") || len(x.Verdict.Blocked) > 0 {
 		return nil
 	}
-	own, _ := templateOf(s.pod)
+	isOld := func(p *corev1.Pod) bool {
+		return p.Namespace == s.ns && pods.OwnerOf(p) == s.owner && revisionOf(p) != revisionOf(s.pod)
+	}
 	for _, p := range g.pods {
-		if t, _ := templateOf(p); t != own && p.Namespace == own.namespace && pods.OwnerOf(p) == x.pod.Owner {
-			return nil // the old revision does not fit either
+		if isOld(p) { // the old revision does not fit either
+			return nil
 		}
 	}
-	for _, node := range x.near[0].Nodes[:min(len(x.near[0].Nodes), maxNodes)] {
-		for _, r := range g.model.Residents(node) {
-			p := r.Pod()
-			if t, _ := templateOf(p); t == own || p.Namespace != own.namespace || pods.OwnerOf(p) != x.pod.Owner || !g.model.FitsInstead(s.pod, r) {
-				continue
+	for _, candidates := range x.near {
+		for _, node := range candidates.Nodes[:min(len(candidates.Nodes), maxNodes)] {
+			for _, r := range g.model.Residents(node) {
+				if isOld(r.Pod()) && g.model.FitsInstead(s.pod, r) {
+					c := s.replaceInPlace("the rollout is blocked by its own old pod " + r.Pod().Name)
+					c.Node = node
+					return []Change{c}
+				}
 			}
-			c := s.workload().edits(fmt.Sprintf("let %s stop an old pod before it starts a new one; the rollout is blocked by its own old pod %s", s.holder(), p.Name),
-				effect.Cost{Undo: effect.Journal, GivesUp: "one available replica during each rollout"},
-				podedit.Set("spec.strategy.rollingUpdate.maxSurge", "0"), podedit.Set("spec.strategy.rollingUpdate.maxUnavailable", "1"))
-			if c.Harm, c.Node, c.target = fit.Disrupts, node, s.target(true); s.siblings.running == 1 {
-				c = c.unless("the only replica must stay up")
-			}
-			return []Change{c}
 		}
 	}
 	return nil
+}
+
+func revisionOf(p *corev1.Pod) string {
+	return cmp.Or(p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.Labels[appsv1.ControllerRevisionHashLabelKey])
+}
+
+// replaceInPlace returns the change that makes a rolling update stop an old pod before it starts a new one.
+func (s subject) replaceInPlace(reason string) Change {
+	strategy := "spec.strategy.rollingUpdate"
+	if s.owner.Kind == "DaemonSet" {
+		strategy = "spec.updateStrategy.rollingUpdate"
+	}
+	settings := podedit.JSON(map[string]int{"maxSurge": 0, "maxUnavailable": 1})
+	c := s.workload().edits("let "+s.holder()+" stop an old pod before it starts a new one; "+reason,
+		effect.Cost{Undo: effect.Journal, GivesUp: "one available replica during each rollout"}, podedit.Set(strategy, settings))
+	c.Harm, c.target, c.keepsRollout = fit.Disrupts, s.target(true), true
+	if s.siblings.running == 1 {
+		return c.unless("the only replica must stay up")
+	}
+	return c
 }
 
 // onlySiblings reports whether all the pods run on a candidate and belong to the example's own workload.

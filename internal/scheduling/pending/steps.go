@@ -2,15 +2,21 @@ package pending
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 // ExamplePod is the attribute with which a finding names the pod, as namespace/name, whose steps it takes.
@@ -39,7 +45,7 @@ func (g Group) Steps() []checks.Remedy {
 // reported returns the remedies of a change, whose title starts with the introduction.
 func (g Group) reported(c Change, introduction ...string) []checks.Remedy {
 	title := append(introduction, c.Summary)
-	if others := len(g.owners) - 1; others > 0 && c.Harm == fit.PodOnly {
+	if others := len(g.owners) - 1 - len(c.further); others > 0 && c.Harm == fit.PodOnly {
 		title = append(title, "(the same cause blocks "+checks.Count(others, "more workload")+")")
 	}
 	c.Summary = strings.Join(title, " ")
@@ -51,6 +57,9 @@ func (g Group) reported(c Change, introduction ...string) []checks.Remedy {
 
 // alternative reports whether o is another sort of change than c, and one for nodes that are meant for the pod.
 func (c Change) alternative(o Change) bool {
+	if c.lacksCapacity {
+		return !o.astray && len(o.repair) > 0
+	}
 	if len(c.Edits) == 0 || o.astray {
 		return o.sacrifice && !o.astray && c.Harm == fit.PodOnly
 	}
@@ -91,11 +100,19 @@ type Rollback struct {
 	What     string // what the rollout did: "raised the cpu request from 1 to 64"
 	// Kept counts the ready pods of revision To, and Replaced those of all others.
 	Kept, Replaced int
+	// Restore has the changes of the pod's spec that take back only the obstacle. It is empty if they are not known.
+	Restore []edit.Change
 }
 
-// Undo returns the change that rolls the example's Deployment back.
+// Undo returns the change that takes the obstacle out of the example's Deployment, or else rolls that back.
 func (g Group) Undo(r Rollback) Change {
 	s := subjectOf(g.pod)
+	if len(r.Restore) > 0 {
+		s.siblings = g.siblings
+		c := s.patch(fmt.Sprintf("take back the part of the rollout of %s that %s, and keep the rest", s.holder(), r.What), r.Restore...)
+		c.Harm = fit.PodOnly
+		return c.unless("that change is intended, and a node for it is yet to be added")
+	}
 	c := decide(fmt.Sprintf("roll %s back to revision %d, from before the rollout that %s", s.holder(), r.To, r.What),
 		s.kubectl("rollout undo %s --to-revision=%d", s.object(), r.To))
 	c.Harm, c.target = fit.PodOnly, s.target(false)
@@ -117,12 +134,15 @@ func (g Group) Untaint(node string) (Change, bool) {
 			continue
 		}
 		t := n.Failures[0].Taint
-		if !g.onEveryWorker(t.Key) {
+		if !g.onEveryWorker(t.Key) || g.isDedicated == nil || g.isDedicated(node, *t) {
 			continue
 		}
 		edits := []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
 		if c, ok := g.reopening(fit.Change{Edits: edits}); ok {
 			return c, true
+		}
+		if len(g.keptClosed(fit.Change{Edits: edits})) > 0 {
+			continue
 		}
 		summary := fmt.Sprintf("remove taint %s from node %s, which was edited just before the pods began to wait",
 			t.Key, node)
@@ -131,6 +151,32 @@ func (g Group) Untaint(node string) (Change, bool) {
 		return c, true
 	}
 	return Change{}, false
+}
+
+// CorrectDefault returns the change that corrects a typo in a LimitRange's default request, and replaces the pods.
+func (g Group) CorrectDefault(limits *corev1.LimitRange) (Change, bool) {
+	s := subjectOf(g.pod)
+	isTypo := func(c Change) bool { return c.keepsRollout && c.cutsRequest() }
+	typo := slices.IndexFunc(g.Changes, isTypo)
+	if typo < 0 || (s.owner.Kind != "Deployment" && s.owner.Kind != "DaemonSet") {
+		return Change{}, false
+	}
+	var changes []edit.Change
+	var values []string
+	for i, item := range limits.Spec.Limits {
+		for _, name := range slices.Sorted(maps.Keys(item.DefaultRequest)) {
+			if text, _, isTypo := intendedAmount(name, amount(item.DefaultRequest, name)); isTypo {
+				changes = append(changes, podedit.Set(fmt.Sprintf("spec.limits[%d].defaultRequest.%s", i, name), text))
+				values = append(values, fmt.Sprintf("%s request to %s", name, text))
+			}
+		}
+	}
+	w := Workload{Kind: "LimitRange", Namespace: limits.Namespace, Name: limits.Name}
+	c := w.edits("correct the default "+phrase.And(values)+" in "+w.String(), effect.Cost{Undo: effect.Journal}, changes...)
+	restart := &edit.Rollout{Resource: strings.ToLower(s.owner.Kind), Namespace: s.ns, Name: s.owner.Name}
+	c.repair = append(c.repair, line{title: "replace the pods of " + s.holder() + ", which keep the wrong value", action: restart})
+	c.target.rolls, c.target.running, c.target.counted = true, g.siblings.running, g.siblings.counted
+	return c, len(changes) > 0
 }
 
 // Correct returns the change that edits the object which gave the example a blocking value, and recreates the pods.

@@ -24,6 +24,8 @@ type subject struct {
 	// rejected says that the pod was never created.
 	rejected bool
 	siblings siblings
+	// keptClosed are the nodes that the change in hand would reopen, although they were probably closed on purpose.
+	keptClosed []string
 }
 
 // The suffixes that controllers give to names have no vowels. Source: k8s.io/apimachinery, pkg/util/rand.
@@ -92,10 +94,14 @@ func (s subject) target(rolls bool) target {
 
 // replace deletes a Pending pod that its controller would not replace after a change of the template.
 func (s subject) replace() []line {
-	if !s.rejected && (s.owner.Kind == "StatefulSet" || s.owner.Kind == "ReplicaSet") {
-		return []line{s.kubectl("delete pod %s", s.podName()).titled("delete the Pending pod, which its controller would not replace")}
+	const title = "delete the Pending pod, which its controller would not replace"
+	switch {
+	case s.rejected, s.owner.Kind != "StatefulSet" && s.owner.Kind != "ReplicaSet":
+		return nil
+	case s.pod != nil: // it has no node
+		return []line{evict(&edit.Eviction{Namespace: s.ns, Pods: []string{s.name}, IsOfUnscheduled: true}).titled(title)}
 	}
-	return nil
+	return []line{s.kubectl("delete pod %s", s.podName()).titled(title)}
 }
 
 // editor returns a change of the template that only the operator can write.
@@ -132,6 +138,7 @@ func (s subject) patch(summary string, changes ...edit.Change) Change {
 		return s.byHand(summary)
 	}
 	c := s.workload().edits(summary, journaled, podedit.Below("spec.template.spec", changes)...)
+	c.repair[0].object.IsOfRejectedPods = s.rejected
 	c.repair, c.target = append(c.repair, s.replace()...), s.target(true)
 	return c
 }

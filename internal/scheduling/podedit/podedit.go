@@ -59,7 +59,7 @@ func changes(pod *corev1.Pod, e fit.Edit) (out []edit.Change) {
 	case fit.LowerRequest:
 		for _, cut := range Cuts(e) {
 			path, r := resources(&pod.Spec, cut.Container)
-			to := quantity(e.Resource, cut.To)
+			to := Quantity(e.Resource, cut.To)
 			out = append(out, Set(path+".requests"+Key(e.Resource), to))
 			if _, limited := r.Limits[corev1.ResourceName(e.Resource)]; limited && !overcommittable(e.Resource) {
 				out = append(out, Set(path+".limits"+Key(e.Resource), to))
@@ -136,8 +136,8 @@ func overcommittable(name string) bool {
 	return !strings.Contains(name, "/") && !strings.HasPrefix(name, corev1.ResourceHugePagesPrefix)
 }
 
-// quantity writes an amount as Kubernetes reads it, rounded down to a larger unit where that loses less than 1%.
-func quantity(name string, n int64) string {
+// Quantity writes an amount as Kubernetes reads it, rounded down to a larger unit where that loses less than 1%.
+func Quantity(name string, n int64) string {
 	switch {
 	case name == string(corev1.ResourceCPU):
 		return resource.NewMilliQuantity(n, resource.DecimalSI).String()
@@ -152,6 +152,40 @@ func quantity(name string, n int64) string {
 }
 
 const required = ".requiredDuringSchedulingIgnoredDuringExecution"
+
+// RequiredNodeAffinity is the path of a pod's required node affinity.
+const RequiredNodeAffinity = "affinity.nodeAffinity" + required
+
+// ResourceChanges returns the changes that give the containers of one spec the requests and limits that they have in another.
+// With names, it compares only those resources.
+func ResourceChanges(from, to *corev1.PodSpec, names ...corev1.ResourceName) (out []edit.Change) {
+	for _, target := range Containers(to) {
+		path, present := resources(from, target.Name)
+		if path != target.Path+".resources" {
+			continue
+		}
+		out = append(out, listChanges(path+".requests", present.Requests, target.Resources.Requests, names)...)
+		out = append(out, listChanges(path+".limits", present.Limits, target.Resources.Limits, names)...)
+	}
+	return out
+}
+
+func listChanges(path string, from, to corev1.ResourceList, names []corev1.ResourceName) (out []edit.Change) {
+	if len(names) == 0 {
+		names = slices.Sorted(maps.Keys(to))
+	}
+	for _, name := range names {
+		before, had := from[name]
+		after, has := to[name]
+		switch {
+		case has && (!had || !before.Equal(after)):
+			out = append(out, Set(path+Key(string(name)), after.String()))
+		case had && !has:
+			out = append(out, remove(path+Key(string(name))))
+		}
+	}
+	return out
+}
 
 func relax(a *corev1.Affinity, e fit.Edit) (out []edit.Change) {
 	path := "affinity." + e.Of + required
