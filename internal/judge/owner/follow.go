@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -67,7 +66,9 @@ func isSilent(s *collectors.Snapshot, f checks.Finding) bool {
 	isDelayed := f.Has(c.TimedOut) || f.Observation.Kind == c.WebhookSkipped
 	answers, _ := webhooks.Shown.Answers(s)
 	return isDelayed && slices.ContainsFunc(answers, func(a collectors.Answer[certificates.Chain]) bool {
-		isBackend := strings.HasPrefix(a.Target.Name, "service/"+cmp.Or(f.Values(c.Service)...)+":")
+		isBackend := slices.ContainsFunc(webhooks.Called(s), func(service webhooks.Service) bool {
+			return service.ID() == cmp.Or(f.Values(c.Service)...) && a.Target.Is(service.Door())
+		})
 		return isBackend && a.Gap != nil && a.Gap.Reason == collectors.Timeout
 	})
 }
