@@ -117,7 +117,7 @@ func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict
 	v := x.blame(p.Warn(collectors.Target{Component: collectors.Controllers, Name: w.Object},
 		"%s: %s rejected the write of %s for this %s %s", w.Reason, x.rejecter(), w.Controller, w.Kind, checks.Times(w.Count)).
 		About(subject.Object(w.Kind, w.Object)).Quoting(w.Message))
-	if w.Reason == "ProvisioningFailed" {
+	if w.Reason == "ProvisioningFailed" && w.Kind == "PersistentVolumeClaim" {
 		name, _, _ := strings.Cut(w.Controller, "_") // its pod and an ID follow
 		provisioner.Follow(p, v, name, w.Message)
 	}

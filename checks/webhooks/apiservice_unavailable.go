@@ -91,7 +91,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 				Quote(checks.Quote{Text: e.Message, Paraphrased: cause != e.Reason}).
 				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
 			if isUninstalled(p, e.Service, e.Owner) {
-				removeLeftovers(p, v, e.Service.Namespace, restoreExtension)
+				removeLeftovers(p, v, e.Service, restoreExtension)
 			} else if e.Reason == "ServiceNotFound" { // a backend that only fails keeps its Service
 				v.OnlyRemedy(removeExtension, restoreExtension)
 			} else if cause != e.Reason {

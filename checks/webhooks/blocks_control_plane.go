@@ -64,6 +64,8 @@ type denier struct {
 	name   string
 	denied float64
 	hook   hook // zero for a policy
+	// isExempting is set for a webhook that has the exemption of the control plane already.
+	isExempting bool
 }
 
 func blocksControlPlane(p *checks.Pass) {
@@ -115,7 +117,7 @@ func blocksControlPlane(p *checks.Pass) {
 func (d denier) canExempt(group, resource string) bool {
 	exempting := d.hook
 	exempting.ExemptsControlPlane = true
-	return d.key == condition.Webhook && plain(d.name) && !exempting.Takes(group, resource, admissionv1.Create, admissionv1.Update)
+	return d.key == condition.Webhook && !d.isExempting && plain(d.name) && !exempting.Takes(group, resource, admissionv1.Create, admissionv1.Update)
 }
 
 func matches(x functions.Policy, group, resource string) bool {
@@ -155,13 +157,16 @@ func deniers(p *checks.Pass, group, resource string) ([]denier, *collectors.Gap)
 	policies, policyGap, _ := addTallies(p, apiserver.PolicyDenials)
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
 		t := collectors.Target{Component: collectors.Webhooks, Name: policyKind + "/" + name}
-		out = append(out, denier{t, policyRef(name), condition.Policy, name, policies[name].Window, hook{}})
+		out = append(out, denier{t, policyRef(name), condition.Policy, name, policies[name].Window, hook{}, false})
 	}
 	calls := readCalls(p)
 	hooks, hookGap := checks.One(p, webhooks.Configured)
 	for _, x := range hooks {
+		isExempting := x.ExemptsControlPlane
+		// Controllers and network plugins also write those subresources, with ServiceAccounts that are not exempt.
+		x.ExemptsControlPlane = x.ExemptsControlPlane && resource == "leases"
 		if h := (hook{Hook: x}); h.Takes(group, resource, "CREATE", "UPDATE") {
-			out = append(out, denier{configuration{h}.target(), configuration{h}.ref(), condition.Webhook, h.Name, calls.of(h).Denied.Window, h})
+			out = append(out, denier{configuration{h}.target(), configuration{h}.ref(), condition.Webhook, h.Name, calls.of(h).Denied.Window, h, isExempting})
 		}
 	}
 	return out, cmp.Or(policyGap, hookGap)

@@ -69,7 +69,7 @@ func failingClosed(p *checks.Pass) {
 		case len(bad) > 0:
 			v := worst.report(p, t)
 			if areLeftovers(p, bad) {
-				removeLeftovers(p, v, bad[0].Service.Namespace, reinstall)
+				removeLeftovers(p, v, bad[0].Service, reinstall)
 			} else {
 				adviseOnCalls(p, v, bad)
 			}

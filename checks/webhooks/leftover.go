@@ -3,6 +3,8 @@ package webhooks
 import (
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -24,13 +26,18 @@ func areLeftovers(p *checks.Pass, hooks []hook) bool {
 	return !slices.ContainsFunc(hooks, func(h hook) bool { return !isUninstalled(p, h.Service, h.Owner) || !plain(h.Name) })
 }
 
-// removeLeftovers adds one repair that removes every webhook and APIService whose backend was uninstalled from a namespace.
+// isSameAddOn reports whether two Services count as one installation. Many add-ons share kube-system.
+func isSameAddOn(a, b webhooks.Service) bool {
+	return a.Namespace == b.Namespace && (a.Namespace != metav1.NamespaceSystem || a.Name == b.Name)
+}
+
+// removeLeftovers adds one repair that removes every webhook and APIService of the add-on whose Service is gone.
 // restore is the repair for a backend that was lost by accident.
-func removeLeftovers(p *checks.Pass, v *checks.Verdict, namespace string, restore checks.Remedy) {
+func removeLeftovers(p *checks.Pass, v *checks.Verdict, gone webhooks.Service, restore checks.Remedy) {
 	var steps []checks.Remedy
 	for _, c := range configurations(p) {
 		leftovers := slices.DeleteFunc(slices.Clone(c), func(h hook) bool {
-			return h.Service.Namespace != namespace || !areLeftovers(p, []hook{h})
+			return !isSameAddOn(h.Service, gone) || !areLeftovers(p, []hook{h})
 		})
 		if len(leftovers) > 0 {
 			steps = append(steps, removeWebhooks(c, leftovers))
@@ -38,12 +45,16 @@ func removeLeftovers(p *checks.Pass, v *checks.Verdict, namespace string, restor
 	}
 	extensions, _ := checks.One(p, webhooks.Extensions) // their own check reports the gap
 	for _, e := range extensions {
-		if e.Service.Namespace == namespace && !e.Available && isUninstalled(p, e.Service, e.Owner) {
+		if isSameAddOn(e.Service, gone) && !e.Available && isUninstalled(p, e.Service, e.Owner) {
 			steps = append(steps, removeAPIService(e))
 		}
 	}
-	v.Note(checks.NoteReason, "namespace %s is gone or has no workload for that Service, so an uninstall has probably left this behind", namespace)
-	v.With(addon.Faulty, "Namespace "+namespace)
+	v.Note(checks.NoteReason, "namespace %s is gone or has no workload for that Service, so an uninstall has probably left this behind", gone.Namespace)
+	if gone.Namespace == metav1.NamespaceSystem {
+		v.With(addon.Faulty, "Service "+gone.ID())
+	} else {
+		v.With(addon.Faulty, "Namespace "+gone.Namespace)
+	}
 	v.OnlyRemedy(asOneRepair(steps)...).OnlyRemedy(restore)
 }
 

@@ -119,6 +119,7 @@ func trustService(s webhooks.Service) checks.Remedy {
 	return checks.Remedy{
 		Title:  "make every caBundle for Service " + s.ID() + " match the certificate that it serves",
 		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name},
+		Unless: "that certificate was retired on purpose",
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
 	}

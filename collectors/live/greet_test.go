@@ -230,15 +230,15 @@ func TestGreetOfEtcd(t *testing.T) {
 func TestGreetOfAPod(t *testing.T) {
 	ca := newAuthority(t, "pods")
 	srv := newServer(t, ca.issue(t, "guard.shop.svc").pair(t), func(http.ResponseWriter, *http.Request) {})
-	pod := "pod+https://cp-1@kube-system/p:" + srv.port() + "/?name=guard.shop.svc"
+	pod := "pod+https://cp-1@kube-system/p:" + srv.port() + "/"
 	for _, tt := range []struct {
-		name, node string
-		upgrades   int64
-	}{{"on this node", "cp-1", 0}, {"by port-forward", "", 1}} {
+		name, node, query string
+		upgrades          int64
+	}{{"on this node", "cp-1", "", 0}, {"by port-forward", "", "", 1}, {"behind a Service on this node", "cp-1", "?name=guard.shop.svc", 1}} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := &forwarder{}
 			s := forwardSource(t, f, Config{NodeName: tt.node}, nil)
-			_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Greet, URL: pod})
+			_, body, gap := fetch(t, s, collectors.Request{Verb: collectors.Greet, URL: pod + tt.query})
 			if gap != nil {
 				t.Fatal(gap)
 			}

@@ -71,7 +71,9 @@ func (s *Source) throughPod(ctx context.Context, a attempt, u *url.URL,
 	}
 	k, noKube := s.kube()
 	var direct *collectors.Gap
-	if p.node != "" && p.node == s.config.NodeName {
+	// The pod behind a Service has its own network. Its port may be the kubelet's on the node, as cert-manager's 10250 is.
+	isBehindService := u.Query().Has("name")
+	if p.node != "" && p.node == s.config.NodeName && !isBehindService {
 		for _, loopback := range []string{"127.0.0.1", "::1"} { // as a container runtime does for a port-forward
 			addr := net.JoinHostPort(loopback, p.port)
 			dial := func(ctx context.Context, network, _ string) (net.Conn, error) { return s.dial(ctx, network, addr) }

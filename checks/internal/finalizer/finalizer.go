@@ -11,7 +11,8 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// Repairs returns those of the objects of a namespace that the finalizers hold. Without a namespace, the removal has no command.
+// Repairs returns those of the objects of a namespace that the finalizers hold. The removal has a command only for one finalizer in one
+// namespace, because the controller of another may still be at work.
 // Kubernetes' own finalizers protect volumes that are in use and the order of deletion, so their removal is never suggested.
 func Repairs(namespace string, finalizers ...string) []checks.Remedy {
 	names := checks.List(finalizers, 3)
@@ -26,7 +27,7 @@ func Repairs(namespace string, finalizers ...string) []checks.Remedy {
 		Cost:   effect.Cost{GivesUp: "those objects for good, and that controller's cleanup of what they created, such as cloud resources"},
 	}
 	isInvalid := func(name string) bool { return len(validation.IsQualifiedName(name)) > 0 }
-	if namespace != "" && len(finalizers) > 0 && !slices.ContainsFunc(finalizers, isInvalid) {
+	if namespace != "" && len(finalizers) == 1 && !slices.ContainsFunc(finalizers, isInvalid) {
 		removal.Title += " in namespace " + namespace
 		removal.Action = &edit.Finalizers{Namespace: namespace, Names: finalizers}
 	}

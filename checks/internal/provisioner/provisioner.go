@@ -37,6 +37,7 @@ func blamePodSecurity(v *checks.Verdict, deployment, level string) {
 	v.Remedies = nil
 	v.OnlyRemedy(checks.Remedy{
 		Title: "allow privileged pods in namespace " + namespace,
+		If:    "that namespace has only workloads that you trust, such as this provisioner",
 		Action: &edit.Object{Resource: "namespace", Name: namespace, Changes: []edit.Change{
 			{Op: edit.Set, Name: `metadata.labels["pod-security.kubernetes.io/enforce"]`, Value: "privileged"},
 		}},

@@ -172,6 +172,10 @@ func (x controller) raiseLimit(name, resource, from, to string) []checks.Remedy 
 
 func (x controller) restart() []checks.Remedy {
 	cost := effect.Cost{Confined: true, Undo: effect.Needless, GivesUp: "the log of pod " + x.Pod.Name}
+	if x.Workload.Want > 1 {
+		cost.Confined = false
+		cost.Restarts = "all its pods, one after the other"
+	}
 	return x.replacePods("restart "+x.Workload.String(), cost)
 }
 

@@ -7,8 +7,9 @@ func OfQueue(namespace string) []checks.Remedy {
 	return []checks.Remedy{
 		{Title: "list the namespace's queues", Command: fillCommand("kubectl -n %s get localqueues", namespace), Risk: checks.ReadOnly},
 		{
-			Title: "create or activate the queue that the quoted condition names, or correct the label kueue.x-k8s.io/queue-name",
-			Risk:  checks.Disruptive,
+			Title:  "create or activate the queue that the quoted condition names, or correct the label kueue.x-k8s.io/queue-name",
+			Unless: "the queue was stopped on purpose",
+			Risk:   checks.Disruptive,
 		},
 	}
 }

@@ -59,7 +59,7 @@ func (c *credentialsEdit) reminder() string {
 
 func (c *credentialsEdit) write(d txn.Direction) error {
 	if d == txn.Back {
-		return c.restoreFiles(c.Entry.Items)
+		return c.restoreFiles(c.withoutEditedCopies())
 	}
 	withDirectory := func(file string) string { // two of the files are named ca.crt
 		if home, isCopy := strings.CutSuffix(file, "/"+homeKubeconfig); isCopy {

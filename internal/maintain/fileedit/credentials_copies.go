@@ -8,13 +8,16 @@ import (
 	"os/user"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
@@ -65,6 +68,26 @@ func (c *credentialsEdit) planAdminCopies() error {
 		}
 	}
 	return nil
+}
+
+// state lets an operator switch contexts while the edit is verified, or before its undo.
+func (c *credentialsEdit) state() (txn.State, error) {
+	isWritten := c.Entry.Stage != "" && c.Entry.Stage != journal.Applying
+	if others := c.withoutEditedCopies(); isWritten && len(others) > 0 {
+		return c.stateOfFiles(others)
+	}
+	return c.baseEdit.state()
+}
+
+// withoutEditedCopies returns the items of the edit, except an operator's kubeconfig that somebody else has written since.
+func (c *credentialsEdit) withoutEditedCopies() []journal.Item {
+	return slices.DeleteFunc(slices.Clone(c.Entry.Items), func(it journal.Item) bool {
+		if !strings.HasSuffix(it.Name, homeKubeconfig) {
+			return false
+		}
+		state, _ := c.stateOfFiles([]journal.Item{it}) // it is Changed after an error
+		return state == txn.Changed
+	})
 }
 
 // currentLogin returns the user and the CAs of a kubeconfig's current context. Both are empty for an invalid file.

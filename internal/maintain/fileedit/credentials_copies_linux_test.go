@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 )
 
@@ -43,6 +45,15 @@ func TestRenewalRefreshesTheOperatorsCopyOfAdminConf(t *testing.T) {
 			if isWritten && (!hasNewLogin || !strings.HasPrefix(string(text), comment)) {
 				t.Error("the copy lacks its comment, or the new certificate and key")
 			}
+
+			r.must(e.writeFiles())
+			r.must(r.Write(copied, "# edited since\n"))
+			e.Entry.Stage = journal.Verifying
+			if state, _ := e.State(t.Context()); state != txn.After {
+				t.Errorf("an edited copy gives the state %v, which blocks a rollback", state)
+			}
+			r.must(e.kind.write(txn.Back))
+			r.holds(copied, "# edited since\n")
 		})
 	}
 }

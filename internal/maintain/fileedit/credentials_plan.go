@@ -67,11 +67,12 @@ func (c *credentialsEdit) planRequests(ctx context.Context, f *edit.File) error 
 			return fmt.Errorf("%s: %w", change.Name, err)
 		}
 	}
+	requested := len(c.Entry.Items)
 	if err := c.planAdminCopies(); err != nil {
 		return err
 	}
 	if len(c.Entry.Items) > 0 {
-		c.setMainFile(c.Entry.Items[len(c.Entry.Items)-1].Name)
+		c.setMainFile(c.Entry.Items[max(requested-1, 0)].Name)
 	}
 	c.planRestarts(c.observe(ctx, txn.Forward), all, rotatedCAs)
 	return nil

@@ -59,11 +59,11 @@ func (e *Edit) Run(ctx context.Context, runner txn.Runner) error {
 // State implements txn.Target.
 func (e *Edit) State(context.Context) (txn.State, error) { return e.kind.state() }
 
-// stateOfFiles says which content the edit's files have.
-func (e *Edit) stateOfFiles() (txn.State, error) {
+// stateOfFiles says which content some of the edit's files have.
+func (e *Edit) stateOfFiles(items []journal.Item) (txn.State, error) {
 	allOld := true
 	allNew := true
-	for _, it := range e.Entry.Items {
+	for _, it := range items {
 		present, err := e.node.read(it.Name)
 		isOld := digest(present) == digest(it.Before)
 		isNew := digest(present) == it.After

@@ -173,7 +173,7 @@ func (baseEdit) whyNothingToUndo(context.Context) string { return "" }
 
 func (baseEdit) whyFinal() string { return "" }
 
-func (b baseEdit) state() (txn.State, error) { return b.stateOfFiles() }
+func (b baseEdit) state() (txn.State, error) { return b.stateOfFiles(b.Entry.Items) }
 
 func (b baseEdit) outdated(v view, _ txn.Direction, _ txn.State) map[string]bool {
 	processes := map[string]bool{}

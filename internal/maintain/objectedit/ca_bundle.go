@@ -138,6 +138,12 @@ type storedChain struct {
 	chain  certificates.Chain
 }
 
+// isAcceptedBy reports whether it is a certificate for the Service that all of some caBundles verify.
+func (s storedChain) isAcceptedBy(fields []bundleField, now time.Time) bool {
+	rejects := func(f bundleField) bool { return f.Bundle.Vouches(s.chain, f.Service.ServerName(), now) != nil }
+	return !slices.ContainsFunc(fields, rejects)
+}
+
 // storedCertificates returns the certificates in the Secrets of a namespace. It keeps nothing else of them.
 func (a api) storedCertificates(ctx context.Context, namespace string) (stored []storedChain, _ error) {
 	var secrets corev1.SecretList
@@ -157,13 +163,11 @@ func (a api) storedCertificates(ctx context.Context, namespace string) (stored [
 
 // findOutdatedBackend returns a Deployment behind a Service that mounts a certificate which all the caBundles accept, or "".
 func (a api) findOutdatedBackend(ctx context.Context, selector labels.Set, stale []bundleField, stored []storedChain) string {
-	isAccepted := func(s storedChain) bool {
-		return !slices.ContainsFunc(stale, func(f bundleField) bool { return f.Bundle.Vouches(s.chain, f.Service.ServerName(), time.Now()) != nil })
-	}
+	isAccepted := func(s storedChain) bool { return s.isAcceptedBy(stale, time.Now()) }
 	mountsAccepted := func(v corev1.Volume) bool {
 		return v.Secret != nil && slices.ContainsFunc(stored, func(s storedChain) bool { return s.secret == v.Secret.SecretName && isAccepted(s) })
 	}
-	// Without the list, the issuer is added, which also works.
+	// Without the list, addIssuers refuses.
 	deployments, _ := listAll[appsv1.Deployment](ctx, a, "/apis/apps/v1/namespaces/"+stale[0].Service.Namespace+"/deployments")
 	for _, d := range deployments {
 		isBackend := len(selector) > 0 && selector.AsSelector().Matches(labels.Set(d.Spec.Template.Labels)) && d.Status.ReadyReplicas > 0
@@ -177,6 +181,10 @@ func (a api) findOutdatedBackend(ctx context.Context, selector labels.Set, stale
 // addIssuers returns one edit for each object with a stale caBundle, and says where the added certificates come from.
 // It keeps the certificates that are still valid, because other replicas may need them.
 func addIssuers(stale []bundleField, stored []storedChain, now time.Time) (edits []*edit.Object, notes []string, _ error) {
+	if secret := secretOfSuccessor(stale, stored, now); secret != "" {
+		return nil, nil, fmt.Errorf("the caBundles are right for the later certificate in Secret %s, "+
+			"so the presented one may be retired; restart the pods behind the Service", secret)
+	}
 	for _, f := range stale {
 		issuer, note, err := issuerOf(f.served, f.Service.ServerName(), stored, now)
 		if err != nil {
@@ -195,6 +203,16 @@ func addIssuers(stale []bundleField, stored []storedChain, now time.Time) (edits
 		last.Changes = append(last.Changes, edit.Change{Op: edit.Set, Name: f.path, Value: value})
 	}
 	return edits, notes, nil
+}
+
+// secretOfSuccessor returns a Secret whose certificate the caBundles accept, unless that is older than the presented one.
+func secretOfSuccessor(stale []bundleField, stored []storedChain, now time.Time) string {
+	for _, s := range stored {
+		if s.isAcceptedBy(stale, now) && !s.chain[0].NotBefore.Before(stale[0].served[0].NotBefore) {
+			return s.secret
+		}
+	}
+	return ""
 }
 
 // issuerOf returns the certificate to trust for a served chain. It prefers a CA from a Secret to the end of that chain.

@@ -28,6 +28,7 @@ func TestAStaleCABundleGainsTheIssuer(t *testing.T) {
 	oldCA, newCA := pkitest.NewCA("old", now.Add(-time.Hour)), pkitest.NewCA("new", now.Add(-time.Hour))
 	right := newCA.Issue(pkitest.Leaf{Name: "guard", SANs: []string{service.ServerName()}})
 	misnamed := newCA.Issue(pkitest.Leaf{Name: "guard", SANs: []string{"other.shop.svc"}})
+	successor := oldCA.Issue(pkitest.Leaf{Name: "guard", SANs: []string{service.ServerName()}, From: now, Through: now.Add(time.Hour)})
 	secrets := []storedChain{{"old", chainOf(t, oldCA)}, {"leaf", chainOf(t, right)}, {"new", chainOf(t, newCA)}}
 	for _, tt := range []struct {
 		name         string
@@ -37,6 +38,7 @@ func TestAStaleCABundleGainsTheIssuer(t *testing.T) {
 	}{
 		{"a Secret has the CA", right, secrets, oldCA.Cert + newCA.Cert, "CN=new from Secret new"},
 		{"no Secret has it", right, secrets[:2], oldCA.Cert + right.Cert, "calls fail again once that is replaced"},
+		{"the caBundle fits its successor", right, []storedChain{{"next", chainOf(t, successor)}}, "", "may be retired"},
 		{"the certificate is for another name", misnamed, secrets, "", "has to be issued again"},
 	} {
 		field := bundleField{resource: webhooks.Validating, name: "guard", path: "caBundle", served: chainOf(t, tt.served)}

@@ -22,7 +22,7 @@ type Queued struct {
 	Namespace, Name string
 	// Message is that of its condition QuotaReserved.
 	Message string
-	// IsInadmissible is set if no wait can admit it, as when its queue does not exist.
+	// IsInadmissible is set if no wait can admit it, as when its queue does not exist. A stopped queue does not count.
 	IsInadmissible bool
 	Waited         time.Duration
 }
@@ -71,7 +71,7 @@ func readQueued(body []byte, now time.Time) (all []Queued, _ error) {
 			Namespace:      w.Metadata.Namespace,
 			Name:           w.Metadata.Name,
 			Message:        quotation(c.Message),
-			IsInadmissible: c.Reason == "Inadmissible",
+			IsInadmissible: c.Reason == "Inadmissible" && !strings.HasSuffix(c.Message, " is stopped"),
 			Waited:         max(0, now.Sub(c.LastTransitionTime.Time)),
 		})
 	}
