@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -48,6 +50,8 @@ type Baseline struct {
 	Symptoms []Finding `json:"symptoms,omitempty"`
 	// Summary is that of the root finding.
 	Summary string `json:"summary,omitempty"`
+	// Repaired is when the repair ended.
+	Repaired time.Time `json:"-"`
 	// Viewpoints are the nodes from within which its causes were seen.
 	Viewpoints []string `json:"viewpoints,omitempty"`
 	// Functions are those that it impairs.
@@ -152,7 +156,8 @@ func (b Baseline) Judge(after *report.Report) Outcome {
 
 // remaining returns the problem itself, or else one that has taken its place.
 func (b Baseline) remaining(after *report.Report) *report.Problem {
-	present := slices.DeleteFunc(slices.Clone(after.Problems), IsAftermath)
+	isOver := func(p report.Problem) bool { return IsAftermath(p) || b.precedesRepair(p, after.Findings) }
+	present := slices.DeleteFunc(slices.Clone(after.Problems), isOver)
 	i := slices.IndexFunc(present, b.isSame)
 	if i < 0 {
 		i = slices.IndexFunc(present, func(p report.Problem) bool { return b.isContinuedBy(p, after.Functions) })
@@ -173,6 +178,23 @@ func (b Baseline) isSame(p report.Problem) bool {
 // IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.
 func IsAftermath(p report.Problem) bool {
 	return p.Status == checks.Warning && p.Dormant && p.CauseEnded
+}
+
+// precedesRepair reports whether a warning rests only on episodes and messages from before the end of the repair.
+// For example, the restarts of a crash loop stay in a report for a while, and so do the errors of the clients.
+func (b Baseline) precedesRepair(p report.Problem, findings []report.Finding) bool {
+	isEarlier := func(t time.Time) bool { return !t.IsZero() && t.Before(b.Repaired) }
+	if p.Status != checks.Warning || p.State != condition.PhaseRecurring || !isEarlier(p.LastSeen) {
+		return false
+	}
+	for _, f := range findings {
+		isEffect := f.Status.Bad() && slices.ContainsFunc(symptomsOf(p), Finding{f.Check, f.Target}.is)
+		hasStopped := len(f.Periods) > 0 && isEarlier(f.Periods[len(f.Periods)-1].To)
+		if isEffect && !hasStopped {
+			return false
+		}
+	}
+	return true
 }
 
 // isContinuedBy reports whether another problem has taken the place of the old one. For example, a webhook has the right CA now,

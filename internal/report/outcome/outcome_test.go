@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -118,6 +119,38 @@ func TestBlamedDifferenceThatIsStillThereIsNotFixed(t *testing.T) {
 	for summary, want := range map[string]Verdict{"lost a rule 1m 5s ago": CannotTell, "got a label 5s ago": Fixed} {
 		if got := before.Judge(with(summary)); got.Verdict != want {
 			t.Errorf("%s: got %+v, want %s", summary, got, want)
+		}
+	}
+}
+
+func TestRestartsFromBeforeTheRepairDoNotCount(t *testing.T) {
+	repaired := time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
+	earlier := repaired.Add(-time.Minute)
+	later := repaired.Add(time.Minute)
+	outage := problem("cert", "cert-refused", webhook, checks.Critical)
+	outage.Symptoms = []report.Symptom{{Check: "restarting", Target: other, Status: checks.Warning}}
+	before := BaselineOf(&report.Report{}, outage)
+	before.Repaired = repaired
+	for name, c := range map[string]struct {
+		restarted, logged time.Time
+		want              Verdict
+	}{
+		"nothing since":      {earlier, earlier, Fixed},
+		"another restart":    {later, earlier, NotFixed},
+		"an effect goes on":  {earlier, later, NotFixed},
+		"an undated symptom": {earlier, time.Time{}, NotFixed},
+	} {
+		restarts := problem("restarts", "restarting", other, checks.Warning)
+		restarts.Confidence = diagnose.SymptomOnly
+		restarts.State = condition.PhaseRecurring
+		restarts.LastSeen = c.restarted
+		restarts.Symptoms = []report.Symptom{{Check: "client-error", Target: cart, Status: checks.Warning}}
+		after := report.Report{Problems: []report.Problem{restarts}, Findings: []report.Finding{
+			{Check: outage.Check, Target: webhook, Status: checks.OK},
+			{Check: "client-error", Target: cart, Status: checks.Warning, Periods: []report.Period{{To: c.logged}}},
+		}}
+		if got := before.Judge(&after); got.Verdict != c.want {
+			t.Errorf("%s: got %+v, want %s", name, got, c.want)
 		}
 	}
 }
