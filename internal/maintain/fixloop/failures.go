@@ -19,17 +19,10 @@ const failureCountsFor = 30 * time.Minute
 // An attempt is a plan in one state of its problem.
 type attempt struct{ plan, state string }
 
-// stateOf returns a digest of a problem's status and of the checks that see it. Counts and pod names are left out,
-// because they change by themselves.
+// stateOf returns a digest of a problem's identity and status. Its symptoms are left out, because they depend on how long
+// a run has sampled.
 func stateOf(p report.Problem) string {
-	seenBy := []checks.ID{p.Check}
-	for _, symptom := range p.Symptoms {
-		if symptom.Status.Bad() {
-			seenBy = append(seenBy, symptom.Check)
-		}
-	}
-	slices.Sort(seenBy)
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.ID, p.Status, slices.Compact(seenBy))))
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.ID, p.Status)))
 }
 
 // openRepairs returns a problem's repairs without the plans that this run has tried in the same state.
