@@ -105,7 +105,7 @@ func restarts(p *checks.Pass) {
 			history.Repair = "the API server that it lost is back, and it leads again"
 		}
 		if history.Repair == "" && history.Resumed && wasStoppedFromOutside(i, now) && hasSteadyLeader(held) {
-			history.Repair = "a signal had stopped it, it is ready again, and the leader renews its Lease"
+			history.Repair = "it exited as it does on a signal, it is ready again, and the leader renews its Lease"
 		}
 		var v *checks.Verdict
 		switch {

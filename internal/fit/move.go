@@ -25,12 +25,16 @@ func WhyImmovable(pod *v1.Pod) string {
 		return "it has no controller that would create it again"
 	case comesBack(pod):
 		return "it belongs to its node"
-	case !slices.Contains([]string{"ReplicaSet", "ReplicationController", "StatefulSet"}, owner.Kind):
+	case owner.Kind == "StatefulSet":
+		return "it is a member of a StatefulSet, which may keep state in memory or need it for a quorum"
+	case owner.Kind != "ReplicaSet" && owner.Kind != "ReplicationController":
 		return "its " + owner.Kind + " may lose its work, or not replace it"
 	case pod.Annotations[SafeToEvict] == "false", pod.Annotations[DoNotDisrupt] == "true":
 		return "an annotation asks not to evict it"
 	case len(pod.Spec.ResourceClaims) > 0:
 		return "it holds devices"
+	case pod.Spec.HostNetwork, slices.ContainsFunc(pod.Spec.Containers, hasHostPort):
+		return "clients may reach it at the address of its node"
 	}
 	for _, volume := range pod.Spec.Volumes {
 		switch {
@@ -41,6 +45,10 @@ func WhyImmovable(pod *v1.Pod) string {
 		}
 	}
 	return ""
+}
+
+func hasHostPort(c v1.Container) bool {
+	return slices.ContainsFunc(c.Ports, func(port v1.ContainerPort) bool { return port.HostPort != 0 })
 }
 
 // canMove reports whether some pods can be evicted together without a loss: each is movable, their disruption budgets

@@ -43,9 +43,10 @@ func RestartsOf(i cluster.Instance, now time.Time) Restarts {
 }
 
 // wasStopped reports whether the previous run ended as it does on SIGTERM. The controller manager does not handle that signal,
-// and the Go runtime then exits with 2 if it is PID 1.
+// and the Go runtime then exits with 2 if it is PID 1. A panic also exits with 2, so that code does not count once it recurs.
 func wasStopped(i cluster.Instance) bool {
-	return i.LastExitCode == "0" || i.LastExitCode == "143" || (i.LastExitCode == "2" && i.Role == cluster.RoleControllers)
+	mayBeSignal := i.LastExitCode == "2" && i.Role == cluster.RoleControllers && i.Restarts < Recurrent
+	return i.LastExitCode == "0" || i.LastExitCode == "143" || mayBeSignal
 }
 
 // History dates the exits. They have ended once the process is healthy and has outlasted its crash loop.

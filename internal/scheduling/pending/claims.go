@@ -81,21 +81,14 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	if claim.Spec.StorageClassName != nil || claim.Spec.VolumeName != "" || claim.Spec.Selector != nil {
 		return Change{}, false
 	}
-	var usable, former []string
+	var usable []string
 	for _, class := range g.in.World.StorageClasses {
 		if class.Annotations[annotation] == "true" {
 			return Change{}, false
 		}
-		if !g.canServe(class, claim) {
-			continue
+		if g.canServe(class, claim) {
+			usable = append(usable, class.Name)
 		}
-		usable = append(usable, class.Name)
-		if class.Annotations[annotation] == "false" {
-			former = append(former, class.Name)
-		}
-	}
-	if len(former) == 1 {
-		usable = former
 	}
 	if len(usable) == 0 {
 		return Change{}, false

@@ -190,15 +190,20 @@ func (a applicant) heldByOlder(k quotaKey) (sum int64) {
 	return sum
 }
 
-// share returns the most that one pod may count for a key, so that a rolling update to it can begin and finish.
-func (a applicant) share(k quotaKey) int64 {
-	const surge = 1
-	missing := max(0, a.replicas-a.existing)
+// ofPresentTemplate returns how many of the existing pods were created from the template that is now rejected.
+func (a applicant) ofPresentTemplate() int64 {
 	own := a.existing
 	for _, set := range a.older {
 		own -= int64(set.Status.Replicas)
 	}
-	held := a.heldByOlder(k) + own*k.ofPod(a.template)
+	return own
+}
+
+// share returns the most that one pod may count for a key, so that a rolling update to it can begin and finish.
+func (a applicant) share(k quotaKey) int64 {
+	const surge = 1
+	missing := max(0, a.replicas-a.existing)
+	held := a.heldByOlder(k) + a.ofPresentTemplate()*k.ofPod(a.template)
 	return min(a.left(k)/(missing+surge), (a.left(k)+held)/(a.replicas+surge))
 }
 
@@ -235,7 +240,8 @@ func (a applicant) specifyResources() (Change, bool) {
 			request, limit := amount(c.Resources.Requests, name), int64(0)
 			if needsLimit {
 				limit = min(max(usualLimits[name], 2*request), a.room("limits", name)/int64(len(containers)))
-				if limit < max(request, leastAmounts[name]) {
+				mayKillRunningPods := name == corev1.ResourceMemory && a.existing > 0 && limit < usualLimits[name]
+				if mayKillRunningPods || limit < max(request, leastAmounts[name]) {
 					return Change{}, false
 				}
 				set(c, "limits", name, limit)
@@ -305,8 +311,12 @@ func (a applicant) rollInPlace() (Change, bool) {
 }
 
 // fitQuota lowers the requests or limits of which the quota has too little, so that all replicas fit. It leaves a cut of
-// more than three quarters to the operator, unless the value is a typo or exceeds the whole quota.
+// more than three quarters, and any cut of a memory limit, to the operator, unless the value exceeds the whole quota.
+// It leaves a template alone of which some pods run, because the cut would replace them.
 func (a applicant) fitQuota() (Change, bool) {
+	if a.ofPresentTemplate() > 0 {
+		return Change{}, false
+	}
 	asks := a.exceeded()
 	template := a.template.DeepCopy()
 	var values []string
@@ -318,10 +328,11 @@ func (a applicant) fitQuota() (Change, bool) {
 			return Change{}, false
 		}
 		share, isImpossible := a.share(k), ask > k.in(a.limits.Hard)
-		if _, intended, isTypo := intendedAmount(name, ask); isTypo && isImpossible {
+		if _, intended, isTypo := intendedAmount(name, ask); isTypo && ask >= farBeyond*k.in(a.limits.Hard) {
 			share = min(share, intended)
 		}
-		if share >= ask || share < leastAmounts[name] || (share < ask/4 && !isImpossible) {
+		isRisky := share < ask/4 || (list == "limits" && name == corev1.ResourceMemory)
+		if share >= ask || share < leastAmounts[name] || (isRisky && !isImpossible) {
 			return Change{}, false
 		}
 		for i := range template.Containers {

@@ -58,7 +58,8 @@ var (
 // owner can end one, as with a hostPath volume. A DaemonSet keeps its privileges, because node agents need them.
 func (a applicant) meetPodSecurity() (Change, bool) {
 	list := violations().FindStringSubmatch(a.Message)
-	if list == nil {
+	wouldStopAllPods := a.isRecreated && a.existing > 0 // and their template is no longer admitted
+	if list == nil || wouldStopAllPods {
 		return Change{}, false
 	}
 	var changes []edit.Change
@@ -78,7 +79,11 @@ func (a applicant) meetPodSecurity() (Change, bool) {
 	}
 	s := a.subject()
 	level, _, _ := strings.Cut(a.name, ":")
-	c := s.patch("set the securityContext of "+s.holder()+" to meet the Pod Security level "+level, changes...)
+	summary := "set the securityContext of " + s.holder() + " to meet the Pod Security level " + level
+	if a.existing > 0 {
+		summary += "; the pods that this replaces cannot come back at that level"
+	}
+	c := s.patch(summary, changes...)
 	if takesPrivileges {
 		return c.unless("the pods need those privileges").givingUp("the privileges that the pods ask for"), true
 	}

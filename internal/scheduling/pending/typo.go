@@ -68,8 +68,8 @@ func intendedAmount(name corev1.ResourceName, amount int64) (text string, intend
 	return "", 0, false
 }
 
-// farBeyond is how many times a request must exceed the largest node to count as a typo (heuristic).
-const farBeyond = 4
+// farBeyond is how many times a request must exceed the largest node or the quota to count as a typo (heuristic).
+const farBeyond = 8
 
 func (g *grouper) correctRequests(c *correction) {
 	for _, container := range podedit.Containers(&c.pod.Spec) { // it shares its maps with the pod
@@ -195,6 +195,7 @@ func onlyResembling(written string, known []string) (string, bool) {
 
 // isTypoOf reports whether a name is a slip for another. Names that differ in a number, in their first letter or only in
 // their last one are usually those of different things: pool-1 and pool-2, gpu and cpu, or us-east-1a and us-east-1b.
+// So are names that differ in a code: m6g.large and m6i.large, or team-a-pool and team-b-pool.
 func isTypoOf(written, known string) bool {
 	a, b := strings.ToLower(written), strings.ToLower(known)
 	digits := func(s string) string {
@@ -206,5 +207,11 @@ func isTypoOf(written, known string) bool {
 	case min(len(a), len(b)) < 3, a[0] != b[0], digits(a) != digits(b), a[:len(a)-1] == b[:len(b)-1]:
 		return false
 	}
-	return spelling.Distance(a, b) == 1
+	return spelling.Distance(a, b) == 1 && slices.Equal(codesIn(a), codesIn(b))
+}
+
+// codesIn returns the parts of a name that are single letters or have a digit.
+func codesIn(name string) []string {
+	parts := strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.DeleteFunc(parts, func(part string) bool { return len(part) > 1 && !strings.ContainsFunc(part, unicode.IsDigit) })
 }
