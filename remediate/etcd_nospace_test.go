@@ -104,6 +104,9 @@ func TestEventsAreDeletedBetweenTheSnapshotAndTheCompaction(t *testing.T) {
 			}
 		}
 	}
+	if err := (Options{DeleteEvents: true, Namespaces: []string{}, SettleLimit: 1}).Check(); err == nil {
+		t.Error("an empty --namespaces selects all namespaces")
+	}
 	if err := (Options{DeleteEvents: true, Reasons: []string{"BackOff"}, SettleLimit: 1}).Check(); err == nil {
 		t.Error("--reasons is accepted, and would be ignored")
 	}

@@ -102,6 +102,8 @@ func (o Options) Check() error {
 		return fmt.Errorf("--delete-events deletes Events of any age and reason: to select some, use events-prune")
 	case o.OlderThan < 0 || o.OlderThan > 0 && o.OlderThan < minOlderThan:
 		return fmt.Errorf("--older-than %s is less than %s: newer Events may still be read and updated", o.OlderThan, minOlderThan)
+	case o.DeleteEvents && o.Namespaces != nil && len(o.Namespaces) == 0:
+		return fmt.Errorf("--namespaces is empty: leave it out to delete the Events of all namespaces")
 	case o.Rate < 0 || o.Rate > maxRate:
 		return fmt.Errorf("--rate %d is not between 1 and %d deletions a second", o.Rate, maxRate)
 	}

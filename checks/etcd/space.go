@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
 )
@@ -91,6 +92,8 @@ type filling struct {
 	isStaticPod  bool
 	// mayStopWriter says that no webhook is known to depend on the Deployment of the Source.
 	mayStopWriter bool
+	// disk has the data of this node's member. It is nil if the run is not on such a node.
+	disk *host.Place
 }
 
 // history is what neither live objects nor free pages account for.
@@ -130,6 +133,10 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 	}
 	pods, _ := cluster.InRole(snap, cluster.RoleEtcd)
 	d.isStaticPod = slices.ContainsFunc(pods, func(pod cluster.Instance) bool { return !pod.MadeUp })
+	disks, _ := host.Storage.One(snap)
+	if data, found := disks.Data(); found {
+		d.disk = &data
+	}
 	d.mayStopWriter = c.Source != nil && servesNoWebhook(snap, c.Source.Deployment.Namespace)
 	d.direct = slices.ContainsFunc(members, func(a collectors.Answer[etcd.Space]) bool { return a.Gap == nil })
 	stalled := func(f checks.Finding) bool {

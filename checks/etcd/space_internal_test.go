@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/command/commandtest"
@@ -90,6 +91,10 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 			"compaction and defragmentation alone would free only about 30.0 MiB", []string{deleteEvents, raise, disarm}},
 		"the writer serves a webhook": {flood(func(d *filling) { d.mayStopWriter = false }), "scaler",
 			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},
+		"the writer has a common name": {flood(func(d *filling) { d.Source.Manager = "manager" }), "manager",
+			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},
+		"the disk has no room for a larger quota": {flood(func(d *filling) { d.disk = &host.Place{} }), "scaler",
+			[]string{deleteEvents + " --namespaces ci", stop}},
 		"the writer has stopped": {flood(func(d *filling) { d.Source.IsWriting = false }), "scaler",
 			[]string{deleteEvents + " --namespaces ci", raise, disarm}},
 		"the largest quota": {flood(func(d *filling) {

@@ -130,7 +130,7 @@ func (d filling) deleteEventsInEtcd() (_ []checks.Remedy, isEnough bool) {
 	return []checks.Remedy{remedy}, true
 }
 
-// raiseQuota returns the repair that doubles the quota, or nil if etcd supports no quota that leaves enough room.
+// raiseQuota returns the repair that doubles the quota, or nil if etcd or its disk allows no quota that leaves enough room.
 // It does not defragment: that would free little, and would block each member for long.
 func (d filling) raiseQuota() []checks.Remedy {
 	const mib = 1 << 20
@@ -142,10 +142,13 @@ func (d filling) raiseQuota() []checks.Remedy {
 	if !d.direct || d.Quota <= 0 || !isNearQuota || float64(d.Size) >= quotaWarn*float64(quota) {
 		return nil
 	}
+	if d.disk != nil && int64(d.disk.Free) < quota-d.Size { // a full disk stops etcd, while a full quota only stops writes
+		return nil
+	}
 	raise := checks.Remedy{
-		Title: fmt.Sprintf("raise etcd's quota to %s; the database can then take %s more of each member's disk",
-			checks.Bytes(quota), checks.Bytes(quota-d.Size)),
-		Risk: checks.Disruptive, Where: effect.EachEtcdNode, Effect: effect.RestartMember,
+		Title: "raise etcd's quota to " + checks.Bytes(quota),
+		If:    "each member's disk has " + checks.Bytes(quota-d.Size) + " free, by which the database can then grow",
+		Risk:  checks.Disruptive, Where: effect.EachEtcdNode, Effect: effect.RestartMember,
 		Cost: effect.Cost{Restarts: "each etcd member in turn"},
 	}
 	if d.members < 3 {

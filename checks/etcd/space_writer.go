@@ -17,6 +17,9 @@ import (
 // A slower one leaves the operator time to correct it.
 const refillHorizon = 24 * time.Hour
 
+// commonManagers are the names of many programs, so a Deployment of that name is no evidence.
+var commonManagers = []string{"agent", "api", "app", "controller", "controller-manager", "main", "manager", "operator", "server", "worker"}
+
 // writingTime returns for how long the writer has been creating the objects, or 0 if that is unknown.
 func (d filling) writingTime() time.Duration {
 	if d.Source == nil || d.Source.Manager == "" || d.Source.Since.IsZero() {
@@ -51,7 +54,8 @@ func (d filling) stopWriter() []checks.Remedy {
 		return nil
 	}
 	deployment := d.Source.Deployment
-	if !d.mayStopWriter || !culprit.Plain(deployment.Namespace, deployment.Name) {
+	isOnlyNamesake := slices.Contains(commonManagers, d.Source.Manager)
+	if !d.mayStopWriter || isOnlyNamesake || deployment.Namespace == "kube-system" || !culprit.Plain(deployment.Namespace, deployment.Name) {
 		return []checks.Remedy{{
 			Title: "correct or stop the client " + d.Source.Manager + ", or etcd fills up again",
 			Risk:  checks.Disruptive, Then: true,
@@ -59,6 +63,7 @@ func (d filling) stopWriter() []checks.Remedy {
 	}
 	return []checks.Remedy{{
 		Title: "stop Deployment " + deployment.String() + " until it is corrected, or etcd fills up again",
+		If:    "that Deployment runs the client " + d.Source.Manager,
 		Action: &edit.Object{
 			Resource: "deployment", Namespace: deployment.Namespace, Name: deployment.Name,
 			Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},

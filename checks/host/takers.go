@@ -100,8 +100,9 @@ func isControlPlane(u host.User) bool {
 // systemUnits run other things than their own program.
 var systemUnits = []string{"ssh", "cron", "atd", "user@", "getty", "systemd-", "dbus", "containerd", "docker", "crio", "kube", "etcd", "k3s", "rke2", "k0s", "snap.microk8s"}
 
-// storesData matches the databases and storage servers on which a cluster or its volumes may depend.
-var storesData = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres|patroni|kine|dqlite|mongod|ceph|gluster|drbd|iscsi|nfs|longhorn|portworx|minio|zfs|multipath`)
+// storesData matches the databases and storage servers on which a cluster or its volumes may depend, and package managers,
+// which must not be interrupted.
+var storesData = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres|patroni|kine|dqlite|mongod|ceph|gluster|drbd|iscsi|nfs|longhorn|portworx|minio|zfs|multipath|linstor|libvirt|qemu|vault|consul|redis|apt|dpkg|dnf|yum|unattended|packagekit`)
 
 // isOwnService reports whether a unit exists for the process that is in it.
 func isOwnService(unit string) bool {

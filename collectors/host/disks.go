@@ -35,10 +35,13 @@ type LargeFiles struct {
 	Size  int64  `json:"size"` // bytes on disk
 }
 
-// FoundSnapshots is the result of a search for etcd snapshots. Either field may be empty.
+// FoundSnapshots is the result of a search for etcd snapshots. Any field may be empty.
 type FoundSnapshots struct {
 	// Best is the newest one that is not known to be damaged or of another cluster.
 	Best *SnapshotFile `json:"best,omitempty"`
+	// Rival is an older file with a higher revision. Either Best is a copy of an old snapshot, or the cluster was restored
+	// between the two. Only the operator knows which.
+	Rival *SnapshotFile `json:"rival,omitempty"`
 	// Skipped has a few newer ones.
 	Skipped []SnapshotFile `json:"skipped,omitempty"`
 }
@@ -61,6 +64,7 @@ const (
 	SnapshotDamaged    SnapshotState = "damaged"
 	SnapshotForeign    SnapshotState = "from another cluster"
 	SnapshotCompressed SnapshotState = "compressed"
+	SnapshotAfterLoss  SnapshotState = "from after etcd had started empty"
 )
 
 // A Place is a folder and the file system that it is in.

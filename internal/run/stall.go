@@ -24,7 +24,9 @@ func (env *Env) doctorDespiteStalls(ctx context.Context, d DoctorOptions, baseli
 	mayRepeat := func() bool { return err == nil && ctx.Err() == nil && len(d.Source.From) == 0 && d.Continue == nil }
 	if mayRepeat() && out.beganInStall && stallPeriod(out.Report) == 0 {
 		env.Note("the first requests timed out, and the API server answers now, so ktriage repeats them")
-		out, err = env.doctorOnce(ctx, d, baseline)
+		if repeated, err := env.doctorOnce(ctx, d, baseline); err == nil {
+			out = repeated
+		}
 	}
 	if !mayRepeat() || d.Source.WindowSet || d.Wait > 0 || out.Report.Remembered {
 		return out, err
@@ -38,10 +40,10 @@ func (env *Env) doctorDespiteStalls(ctx context.Context, d DoctorOptions, baseli
 	d.Source.WindowSet = true
 	d.Source.Timeout += period
 	longer, err := env.doctorOnce(ctx, d, baseline)
-	if ctx.Err() != nil { // the operator would not wait
+	if err != nil || ctx.Err() != nil { // the first report still holds
 		return out, nil
 	}
-	return longer, err
+	return longer, nil
 }
 
 // lostLists reports whether many checks could not run because a request timed out.

@@ -20,9 +20,10 @@ func Remedies(remedies []checks.Remedy, members []string, node string) []checks.
 	}
 	remedies = slices.Clone(remedies)
 	remedies[i] = checks.Remedy{
-		Title:   "save this member's data, which is newer than any backup, and print the commands that restore it without the lost members",
+		Title:   "save this member's data, and print the commands that restore it without the lost members",
 		Command: "{restore-survivor " + strings.Join(members, ",") + "}",
 		If:      "the other members cannot be started again",
+		Unless:  "a backup was saved after this member had lost contact with them; restore that with ktriage etcd restore-runbook",
 		Risk:    checks.Safe, Where: effect.Node, On: node,
 	}
 	return remedies

@@ -73,7 +73,9 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 		d.Largest = inBackground(ctx, searchTime, func(ctx context.Context) []host.LargeFiles { return s.largestFiles(ctx, data) })
 	}
 	if mayNeedRestore(n, d) {
-		d.Restorable = inBackground(ctx, searchTime+verifyTime, s.findSnapshots)
+		d.Restorable = inBackground(ctx, searchTime+verifyTime, func(ctx context.Context) *host.FoundSnapshots {
+			return s.findSnapshots(ctx, startedEmptyAt(d))
+		})
 	}
 	if n.Service != nil && n.Service.Data != "" {
 		add(n.Service.Data, "the datastore")

@@ -49,30 +49,45 @@ func mayNeedRestore(n host.Node, d host.Disks) bool {
 	if d.Etcd == nil {
 		return d.Emptied != nil
 	}
-	startedEmpty := !d.Etcd.Bootstrapped.IsZero() && d.Etcd.Initialized.After(d.Etcd.Bootstrapped)
-	return startedEmpty || len(n.Of(host.Etcd)) == 0
+	return !startedEmptyAt(d).IsZero() || len(n.Of(host.Etcd)) == 0
 }
 
-// findSnapshots verifies the newest files that look like snapshots, until ctx ends.
-func (s *Source) findSnapshots(ctx context.Context) *host.FoundSnapshots {
+// startedEmptyAt returns when etcd began a new database in place of the cluster's, or the zero time.
+func startedEmptyAt(d host.Disks) time.Time {
+	if d.Etcd == nil || d.Etcd.Bootstrapped.IsZero() || !d.Etcd.Initialized.After(d.Etcd.Bootstrapped) {
+		return time.Time{}
+	}
+	return d.Etcd.Initialized
+}
+
+// findSnapshots verifies the newest files that look like snapshots, until ctx ends. It passes over those saved after
+// emptiedAt, if that is set, because a backup job goes on to save the empty database.
+func (s *Source) findSnapshots(ctx context.Context, emptiedAt time.Time) *host.FoundSnapshots {
 	clusterCA, _ := readSome(s.at("/etc/kubernetes/pki/ca.crt"), smallFile) // without it, no snapshot counts as foreign
 	var found host.FoundSnapshots
 	intact := 0
 	for _, file := range s.snapshotCandidates(ctx) {
-		if file.State != host.SnapshotCompressed {
+		switch {
+		case file.State == host.SnapshotCompressed:
+		case !emptiedAt.IsZero() && file.Saved.After(emptiedAt):
+			file.State = host.SnapshotAfterLoss
+		default:
 			file.State, file.Revision = verifySnapshot(ctx, s.at(file.Path), clusterCA)
 		}
 		switch {
-		case file.State == host.SnapshotIntact:
-			intact++
-			if found.Best == nil || file.Revision > found.Best.Revision {
-				found.Best = &file
-			}
+		case file.State == host.SnapshotIntact && found.Best == nil:
+			found.Best = &file
+		case file.State == host.SnapshotIntact && file.Revision > found.Best.Revision:
+			found.Rival = &file
+			return &found
 		case file.State == host.SnapshotUnverified:
 			found.Best = cmp.Or(found.Best, &file)
 			return &found
 		case file.State != "" && found.Best == nil && len(found.Skipped) < mostSkipped:
 			found.Skipped = append(found.Skipped, file)
+		}
+		if file.State == host.SnapshotIntact {
+			intact++
 		}
 		if intact == mostIntact {
 			break

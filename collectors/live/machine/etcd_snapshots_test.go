@@ -47,16 +47,23 @@ func TestTheNewestIntactSnapshotIsFound(t *testing.T) {
 	old, recent := snapshotAt(t, 100), snapshotAt(t, 200)
 	const deep = "/srv/nfs/a/b/c/d/e/monday"
 	for name, tt := range map[string]struct {
-		files   [][2]string // the oldest first
-		best    string
-		skipped []host.SnapshotState
+		files     [][2]string // the oldest first
+		best      string
+		rival     string
+		emptiedAt time.Time
+		skipped   []host.SnapshotState
 	}{
 		"the newest": {files: [][2]string{{"/var/backups/etcd/1.db", old}, {"/root/before-upgrade", recent}}, best: "/root/before-upgrade"},
 		"the newest is cut short": {
 			files: [][2]string{{"/backup/etcd-1.db", old}, {"/backup/etcd-2.db", recent[:len(recent)-1000]}},
 			best:  "/backup/etcd-1.db", skipped: []host.SnapshotState{host.SnapshotDamaged},
 		},
-		"an old one was copied": {files: [][2]string{{"/backup/a.db", recent}, {"/root/copy.db", old}}, best: "/backup/a.db"},
+		"an old one was copied": {files: [][2]string{{"/backup/a.db", recent}, {"/root/copy.db", old}}, best: "/root/copy.db", rival: "/backup/a.db"},
+		"the job has saved the empty database": {
+			files:     [][2]string{{"/backup/1.db", recent}, {"/backup/2.db", old}, {"/backup/3.db", old}, {"/backup/4.db", old}},
+			emptiedAt: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC),
+			best:      "/backup/1.db", skipped: slices.Repeat([]host.SnapshotState{host.SnapshotAfterLoss}, 3),
+		},
 		"the newest is compressed": {
 			files: [][2]string{{"/backup/a.db", old}, {"/backup/etcd-2.db.gz", recent}},
 			best:  "/backup/a.db", skipped: []host.SnapshotState{host.SnapshotCompressed},
@@ -83,8 +90,14 @@ func TestTheNewestIntactSnapshotIsFound(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		found := s.findSnapshots(t.Context())
-		var best string
+		found := s.findSnapshots(t.Context(), tt.emptiedAt)
+		var best, rival string
+		if found.Rival != nil {
+			rival = found.Rival.Path
+		}
+		if rival != tt.rival {
+			t.Errorf("%s: got the rival %q, want %q", name, rival, tt.rival)
+		}
 		if found.Best != nil {
 			best = found.Best.Path
 		}
@@ -98,15 +111,16 @@ func TestTheNewestIntactSnapshotIsFound(t *testing.T) {
 func TestTheLargestFilesAreNeverEtcdsOwn(t *testing.T) {
 	kib := func(n int) string { return strings.Repeat("x", n<<10) }
 	s := sourceWith(t, map[string]string{
-		"/var/lib/etcd/member/snap/db":   kib(900),
-		"/var/lib/etcd/member/wal/0.wal": kib(900),
-		"/var/lib/etcd/core.1":           kib(100),
-		"/var/lib/etcd/core.2":           kib(80),
-		"/var/lib/containerd/layer":      kib(900),
-		"/var/log/audit/1.log":           kib(200),
-		"/var/log/audit/2.log":           kib(200),
-		"/var/tmp/dump":                  kib(300),
-		"/var/tmp/note":                  kib(1),
+		"/var/lib/etcd/member/snap/db":     kib(900),
+		"/var/lib/etcd/member/wal/0.wal":   kib(900),
+		"/var/lib/etcd/member.old/snap/db": kib(900),
+		"/var/lib/etcd/core.1":             kib(100),
+		"/var/lib/etcd/core.2":             kib(80),
+		"/var/lib/containerd/layer":        kib(900),
+		"/var/log/audit/1.log":             kib(200),
+		"/var/log/audit/2.log":             kib(200),
+		"/var/tmp/dump":                    kib(300),
+		"/var/tmp/note":                    kib(1),
 	})
 	var got []string
 	for _, large := range s.largestFiles(t.Context(), host.Place{Path: "/var/lib/etcd", Mount: "/var", Size: 4 << 20}) {

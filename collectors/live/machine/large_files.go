@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
 )
@@ -63,7 +64,7 @@ func (s *Source) holdsEtcdFiles(dir string) bool {
 	if dir == path.Clean(s.node().Flag(host.Etcd, "wal-dir", "")) {
 		return true
 	}
-	if path.Base(dir) != "member" {
+	if !strings.HasPrefix(path.Base(dir), "member") { // a recovery sets it aside under a longer name
 		return false
 	}
 	_, err := os.Stat(s.at(path.Join(dir, "snap")))

@@ -28,16 +28,22 @@ func (x Situation) withFoundSnapshot(r checks.Remedy) (checks.Remedy, command.Pl
 	if found == nil {
 		return r, at
 	}
-	if best := found.Best; best != nil && command.Usable(best.Path) {
+	files := found.Skipped
+	switch best := found.Best; {
+	case best != nil && found.Rival != nil:
+		r.Title += "; choose the snapshot, because the newest file on this node has a lower revision than an older one"
+		files = []host.SnapshotFile{*best, *found.Rival}
+	case best != nil && command.Usable(best.Path):
 		at.Known = maps.Clone(at.Known)
 		at.Known["snapshot"] = best.Path
 		age := checks.Span(max(0, view.At.Sub(best.Saved)))
-		r.Title = fmt.Sprintf("print the commands that restore the newest snapshot on this node, which was saved %s ago and is %s", age, best.State)
-	} else {
-		r.Title += "; ktriage found no usable snapshot on this node, so copy one from your backups"
+		r.Title = fmt.Sprintf("print the commands that restore the newest snapshot that a quick search of this node found, "+
+			"which was saved %s ago and is %s", age, best.State)
+	default:
+		r.Title += "; a quick search of this node found no usable snapshot, so take one from your backups"
 	}
 	var skipped []string
-	for _, file := range found.Skipped {
+	for _, file := range files {
 		age := checks.Span(max(0, view.At.Sub(file.Saved)))
 		if !strings.ContainsAny(file.Path, "{}") { // a title is a template
 			skipped = append(skipped, fmt.Sprintf("%s (saved %s ago) is %s", file.Path, age, file.State))
