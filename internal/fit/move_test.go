@@ -2,6 +2,7 @@ package fit
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	policyv1 "k8s.io/api/policy/v1"
@@ -27,6 +28,8 @@ func TestRoomIsMadeOnlyWithoutALoss(t *testing.T) {
 		{name: "no controller"},
 		{name: "emptyDir", meta: owned, spec: ", volumes: [{name: v, emptyDir: {}}]"},
 		{name: "hostPath", meta: owned, spec: ", volumes: [{name: v, hostPath: {path: /data}}]"},
+		{name: "a StatefulSet", meta: strings.Replace(owned, "ReplicaSet", "StatefulSet", 1)},
+		{name: "the node's network", meta: owned, spec: ", hostNetwork: true"},
 		{name: "no other node", meta: owned, spec: ", nodeSelector: {kubernetes.io/hostname: a}"},
 		{name: "a spent budget", meta: owned, budget: spent},
 	} {

@@ -27,7 +27,8 @@ type fault struct {
 	steps []report.Remedy
 	cure  string
 	// overSSH replaces the steps in a diagnosis that sees the nodes.
-	overSSH []report.Remedy
+	overSSH  []report.Remedy
+	symptoms []report.Symptom
 }
 
 type cluster struct {
@@ -69,6 +70,7 @@ func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.R
 			rep.Status = checks.Critical
 			rep.Problems = append(rep.Problems, report.Problem{
 				ID: f.id, Check: finding.Check, Target: finding.Target, Status: checks.Critical, Summary: "fault " + f.id, Chosen: steps,
+				Symptoms: f.symptoms,
 			})
 		case !c.isBlind:
 			finding.Status = checks.OK
@@ -211,6 +213,7 @@ func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "nothing"})
 	s := c.session(t, false)
 	s.expect(outcome.NotFixed, false, "NOT FIXED", "The changes are kept")(s.Problem(t.Context(), c.planID()))
+	c.faults[0].symptoms = []report.Symptom{{Check: "seen-in-a-longer-sample", Status: checks.Warning}}
 	s = c.session(t, false)
 	s.expect("", true, "did not end the problem", "--again")(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, "object a/1")

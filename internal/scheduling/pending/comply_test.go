@@ -52,6 +52,10 @@ func TestAWorkloadCompliesBeforeThePolicyIsLifted(t *testing.T) {
 			requests: "cpu=500m", hard: "limits.cpu=900m", first: "kubectl edit",
 		},
 		{
+			name: "running pods would get a small memory limit", message: "failed quota: team: must specify limits.memory for: app",
+			requests: "cpu=100m", old: "cpu=100m", hard: "limits.memory=300Mi", first: "kubectl edit",
+		},
+		{
 			name: "only the surge does not fit", message: "exceeded quota: team, requested: requests.cpu=1, used: requests.cpu=2, limited: requests.cpu=2",
 			requests: "cpu=1", old: "cpu=1", hard: "requests.cpu=2", used: "requests.cpu=2", first: `"maxSurge":0`, second: raise,
 		},
