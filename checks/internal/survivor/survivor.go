@@ -23,7 +23,7 @@ func Remedies(remedies []checks.Remedy, members []string, node string) []checks.
 		Title:   "save this member's data, and print the commands that restore it without the lost members",
 		Command: "{restore-survivor " + strings.Join(members, ",") + "}",
 		If:      "the other members cannot be started again",
-		Unless:  "a backup was saved after this member had lost contact with them; restore that with ktriage etcd restore-runbook",
+		Unless:  "a backup was saved after this member had lost contact with them",
 		Risk:    checks.Safe, Where: effect.Node, On: node,
 	}
 	return remedies

@@ -257,7 +257,7 @@ func (a applicant) specifyResources() (Change, bool) {
 	}
 	s := a.subject()
 	c := s.patch("set "+phrase.And(values)+" for the containers of "+s.holder()+", within the quota", changes...)
-	return c.unless("the containers need more; nothing shows how much they use"), len(changes) > 0 && a.limits.Hard != nil
+	return c.unless("the containers need more than these usual amounts"), len(changes) > 0 && a.limits.Hard != nil
 }
 
 // lacks reports whether the quota's error names a request or a limit of a container.
