@@ -71,6 +71,7 @@ var rules = map[Purpose]rule{
 			never(anyOf(isOlderThanItsFile, isClearedByDiagnosis)),
 			// RevertTracedObject covers the other objects.
 			never(isOfObject, not(servesFailingAddOn)),
+			never(rootIsOlderThanChange),
 			circumstantial("a function that depends on it failed just after the change",
 				servesFailingFunction, anyOf(precedesOnset(drift.JustBefore), isNewAndFailureUndated)),
 		},

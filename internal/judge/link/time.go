@@ -42,6 +42,13 @@ func isNewAndFailureUndated(x *pair) bool {
 	return isUndated && drift.JustBefore.Includes(x.drift.At, x.now)
 }
 
+// rootIsOlderThanChange holds if the root's measured age shows that it began before the change was made.
+func rootIsOlderThanChange(x *pair) bool {
+	age, isMeasured := x.failure.Root.Measured(condition.Age)
+	start := x.now.Add(-time.Duration(age * float64(time.Second)))
+	return isMeasured && x.drift.At.Sub(start) > drift.ClockSkew
+}
+
 // precedesRoot holds if the change was made before the root itself began. A root without a start is dated by its age.
 func precedesRoot(x *pair) bool {
 	age, _ := x.failure.Root.Measured(condition.Age)
