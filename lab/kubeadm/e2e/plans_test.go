@@ -78,12 +78,14 @@ func typed(t *testing.T, m kubeadm.Machine, script string, exit int, texts ...st
 		t.Fatalf("got exit code %d, want %d", got, exit)
 	}
 	for _, text := range texts {
-		if !strings.Contains(string(out), text) {
+		if !strings.Contains(unwrapped(string(out)), unwrapped(text)) {
 			t.Fatalf("the output lacks %q", text)
 		}
 	}
 	return string(out)
 }
+
+func unwrapped(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // onTerminal returns a script that runs a command on a pseudo-terminal, and types answers. It declines any further question.
 func onTerminal(command string, answers ...string) string {
