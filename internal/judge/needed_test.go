@@ -82,5 +82,6 @@ var needs = map[string]string{
 	"listChanges":        "recordings/cgroup2/memory-max.tar.gz",
 	"askOwners":          ownTest, // owners.txtar of the command
 	"awaitReconnect":     ownTest, // reconnect_test.go
+	"acceptThrottled":    ownTest, // throttled_test.go
 	"extendReach":        "recordings/kcm-forbidden.tar.gz",
 }
