@@ -34,7 +34,7 @@ func TestTheFirstStepIsTheRepair(t *testing.T) {
 	for capture, want := range map[string]string{
 		"chronic/only-node-tainted":           "ktriage fix object node/cp-1 --remove 'spec.taints[key=dedicated]'",
 		"chronic/units-api-audiences-added":   "vi /etc/systemd/system/kube-apiserver.service &&",
-		"chronic/units-quota-requires-limits": "ktriage fix object resourcequota/budget -n kube-system --delete",
+		"chronic/units-quota-requires-limits": "ktriage fix object deployment/coredns -n kube-system --set 'spec.template.spec.containers[name=coredns].resources.limits.cpu=1'",
 		"cgroup2/cpu-quota":                   "vi /etc/systemd/system/etcd.service.d/limit.conf &&",
 	} {
 		var r report.Report
