@@ -26,7 +26,7 @@ func TestTheFirstRepairUndoesAProcedure(t *testing.T) {
 		"lost-endpoint":        {checks.Critical, "10.88.0.11, 10.88.0.1,", "ktriage fix revert "},
 		"drop-in-deleted":      {checks.Critical, "restore /usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf", "ktriage fix revert "},
 		"kube-proxy-image":     {checks.Critical, "restore the pod template of DaemonSet kube-system/kube-proxy", "ktriage fix revert "},
-		"pod-security":         {checks.Warning, "relax the Pod Security level of namespace shop to baseline", "ktriage fix object namespace/shop"},
+		"pod-security":         {checks.Warning, "to meet the Pod Security level restricted", "ktriage fix object deployment/cart -n shop"},
 		"resolv-conf-missing":  {checks.Critical, "set the kubelet's resolvConf to /etc/resolv.conf", "ktriage fix kubelet-config"},
 		"tiny-memory-limit":    {checks.Warning, "delete the new LimitRange shop/defaults", "limitrange/defaults -n shop --delete"},
 		"proxy-variables":      {checks.Critical, "remove env.HTTP", "ktriage fix revert "},

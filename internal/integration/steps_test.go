@@ -96,7 +96,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"kcm-bad-flag", `^: ktriage fix manifest kube-controller-manager --remove-flag enable-taint-manager --ssh=cp-1,cp-2\n`, "grep"},
 		{"node/node-certs-expired", `^cp-1: ktriage fix credentials --renew\n`, "ktriage certs"},
 		{"node/node-disk-full", `du .* /var/lib/etcd`, "vacuum"},
-		{"webhook-no-endpoints", `^: ktriage fix object \S+ --set \S+failurePolicy=Ignore'\n: \n: ktriage doctor --wait`, "edit "}, // it rejects its own pods
+		{"webhook-no-endpoints", `^: ktriage fix object \S+ --append .*NotIn, values: \["shop"\]}'\n: \n: ktriage doctor --wait`, "edit "}, // it rejects its own pods
 		{"kubeadm/webhook-uninstalled-probed", `^: ktriage fix object \S+ --delete\n: \n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
 		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},

@@ -115,13 +115,16 @@ func (a applicant) comply() (Change, bool) {
 }
 
 // aboveDefaultLimit matches the error for a request that exceeds the limit which a LimitRange has given its container.
-var aboveDefaultLimit = lazyregexp.New(`must be less than or equal to (cpu|memory|ephemeral-storage) limit`)
+var aboveDefaultLimit = lazyregexp.New(`must be less than or equal to (cpu|memory|ephemeral-storage) limit(?: of ([\w.]+))?`)
 
 func (a applicant) raiseDefaultLimits() (Change, bool) {
 	var changes []edit.Change
 	var names []string
 	for _, m := range aboveDefaultLimit().FindAllStringSubmatch(a.Message, -1) {
 		name := corev1.ResourceName(m[1])
+		if m[2] != "" && amount(amounts(m[1]+"="+m[2]), name) < leastAmounts[name] { // the LimitRange is wrong, as with 512m for 512Mi
+			return Change{}, false
+		}
 		if slices.Contains(names, m[1]) {
 			continue
 		}
@@ -136,7 +139,7 @@ func (a applicant) raiseDefaultLimits() (Change, bool) {
 	}
 	s := a.subject()
 	summary := "set the " + phrase.And(names) + " limit in " + s.holder() + " to the request, which the LimitRange's default limit is below"
-	return s.patch(summary, changes...), len(changes) > 0
+	return s.patch(summary, changes...).unless("the containers use more than they request"), len(changes) > 0
 }
 
 // A quotaKey is a key of a ResourceQuota that sums up a request or a limit, such as limits.cpu.
