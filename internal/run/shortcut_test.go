@@ -41,7 +41,7 @@ func evaluateEarly(t testing.TB, name string) (Result, bool) {
 func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 	for name, want := range map[string]checks.ID{
 		"etcd-nospace-latched": "etcd-nospace-alarm", "scheduler-down": "scheduler-down", "etcd-nospace": "etcd-nospace-alarm", "slow-fsync": "",
-		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "", "apiserver-down": "apiserver-unreachable",
+		"kcm-bad-flag": "static-pod-exit-reason", "pending-cordoned": "scheduler-unschedulable-pods", "apiserver-down": "apiserver-unreachable",
 		"postmortems/pm1-etcd-peer-cert-expired": "cert-serving-expiring", "node/node-certs-expired": "cert-files-expiring",
 		"chronic/scheduler-loses-binding": "setup-rbac-defaults", "chronic/controller-loses-binding": "setup-rbac-defaults",
 

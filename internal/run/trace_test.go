@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,7 +24,7 @@ func TestAHealthyClusterIsNotTraced(t *testing.T) {
 
 func TestDoctorHasTheStepsOfPending(t *testing.T) {
 	for name, want := range map[string]string{
-		"limitrange-default":  "kubectl -n shop edit limitrange defaults && kubectl -n shop rollout restart deployment/checkout",
+		"limitrange-default":  "fix object limitrange/defaults -n shop --set spec.limits[0].defaultRequest.cpu=100m\nfix restart-workload deployment/checkout",
 		"policy-mutates-pods": "kubectl edit mutatingadmissionpolicy arm-pool && kubectl -n shop rollout restart deployment/checkout",
 		"pending-cordoned":    "fix nodes worker-1 worker-2 worker-3 worker-4 worker-5", // a capture without the running pods
 	} {
@@ -40,7 +41,10 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 			}
 			return r.Command
 		}
-		if rs := root.Remedies; !root.OwnRemediesOnly || len(rs) != 2 || !strings.HasPrefix(commandOf(rs[0]), want) || rs[1].Role != checks.Verify {
+		rs, repairs := root.Remedies, strings.Split(want, "\n")
+		isWanted := func(r checks.Remedy, prefix string) bool { return strings.HasPrefix(commandOf(r), prefix) }
+		last := len(repairs)
+		if !root.OwnRemediesOnly || len(rs) != last+1 || !slices.EqualFunc(rs[:last], repairs, isWanted) || rs[last].Role != checks.Verify {
 			t.Errorf("%s: got %+v, want %q and its verification", name, rs, want)
 		}
 	}
