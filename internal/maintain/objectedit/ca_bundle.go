@@ -60,7 +60,7 @@ func (c *Cluster) PlanCABundle(ctx context.Context, b *edit.CABundle) (*Edit, er
 	}
 	edits, notes, err := addIssuers(stale, stored, time.Now())
 	if err != nil {
-		return nil, fmt.Errorf("Service %s: %w", id, err)
+		return nil, fmt.Errorf("the Service %s: %w", id, err)
 	}
 	var planned []*object
 	for _, o := range edits {
