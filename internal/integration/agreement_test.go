@@ -132,6 +132,12 @@ func checkStatusLines(t *testing.T, r *report.Report) {
 	}
 	text := unwrapped(asText(t, r, render.Options{}))
 	for i, row := range answer.Of(r, answer.Brief).Components {
+		if i >= len(r.Components) { // a row for a part outside the control plane, which appears only if that has a problem
+			if !row.Status.Bad() || row.State == "ok" || !strings.Contains(text, unwrapped(row.Name+" "+row.State)) {
+				t.Errorf("the row %q is %s, and says %q in:\n%s", row.Name, row.Status, row.State, text)
+			}
+			continue
+		}
 		c, count := r.Components[i], row.Instances
 		isUnreached := slices.ContainsFunc(c.Instances, func(i report.Instance) bool { return i.State == report.Unreached })
 		if n, counted := r.ReachedOf(c.Component); counted && !isUnreached {
