@@ -9,42 +9,45 @@ func (k Key) Mark(value string) string { return string(k) + "=" + value }
 
 // The keys.
 const (
-	Role         Key = "role"          // each Program concerned, such as both ends of a TLS connection
-	Component    Key = "component"     // the Program that a lease or a pod belongs to
-	Server       Key = "server"        // the Program at the other end of a failed connection
-	Node         Key = "node"          // each node of a finding about several
-	Namespace    Key = "namespace"     // each namespace whose workloads suffer
-	Holder       Key = "holder"        // the node that holds a lease
-	Peer         Key = "peer"          // the etcd member at the other end
-	Address      Key = "address"       // host:port
-	Port         Key = "port"          // a TCP port that a process cannot listen on
-	Path         Key = "path"          // a file or directory
-	FlagName     Key = "flag"          // a command-line flag, without dashes
-	UnknownFlag  Key = "unknown-flag"  // a flag that a program does not have, without dashes
-	InvalidFlag  Key = "invalid-flag"  // a flag whose value a program rejects
-	RejectedGate Key = "rejected-gate" // a feature gate that a program rejects
-	MissingFile  Key = "missing-file"  // a file that a program cannot find
-	Image        Key = "image"         // a container image
-	Resource     Key = "resource"      // the resource of a request: "leases", "pods/binding"
-	Intercepts   Key = "takes"         // each resource that a webhook or policy matches
-	Verb         Key = "verb"          // as in the API server's metrics: "PUT", "LIST"
-	Operation    Key = "operation"     // of a request from the API server to etcd: "list", "create"
-	Code         Key = "code"          // an HTTP status, "5xx", or a gRPC code
-	HealthCheck  Key = "check"         // a failing check of /readyz or /livez
-	Level        Key = "level"         // an API Priority and Fairness level
-	Queue        Key = "queue"         // a controller's work queue
-	Webhook      Key = "webhook"       // the name of an admission webhook
-	Policy       Key = "policy"        // the name of an admission policy
-	Group        Key = "group"         // an API group
-	GroupVersion Key = "groupversion"  // "metrics.k8s.io/v1beta1"
-	Owner        Key = "owner"         // a workload that lacks pods: "Deployment shop/web"
-	Creator      Key = "creator"       // the object of a FailedCreate Event: "replicaset/shop/web-5d8f"
-	Pressure     Key = "pressure"      // the condition that a node's MemoryPressure or DiskPressure stands for
-	Taint        Key = "taint"         // the key of a taint that pods do not tolerate
-	Follows      Key = "follows"       // the check that found the inner error of the same message
-	Log          Key = "read"          // the process or file whose log has the message
-	Label        Key = "label"         // a topology label that sets the nodes apart from healthy ones: "KEY=VALUE"
-	ExitCode     Key = "exitcode"      // of the last run of a process
+	Role           Key = "role"            // each Program concerned, such as both ends of a TLS connection
+	Component      Key = "component"       // the Program that a lease or a pod belongs to
+	Server         Key = "server"          // the Program at the other end of a failed connection
+	Node           Key = "node"            // each node of a finding about several
+	Namespace      Key = "namespace"       // each namespace whose workloads suffer
+	Holder         Key = "holder"          // the node that holds a lease
+	Peer           Key = "peer"            // the etcd member at the other end
+	Address        Key = "address"         // host:port
+	Port           Key = "port"            // a TCP port that a process cannot listen on
+	Path           Key = "path"            // a file or directory
+	FlagName       Key = "flag"            // a command-line flag, without dashes
+	UnknownFlag    Key = "unknown-flag"    // a flag that a program does not have, without dashes
+	InvalidFlag    Key = "invalid-flag"    // a flag whose value a program rejects
+	RejectedGate   Key = "rejected-gate"   // a feature gate that a program rejects
+	RejectedAPI    Key = "rejected-api"    // an apiVersion that a program cannot read
+	MissingProfile Key = "missing-profile" // a schedulerName for which the scheduler has no profile
+	MissingFile    Key = "missing-file"    // a file that a program cannot find
+	Image          Key = "image"           // a container image
+	Resource       Key = "resource"        // the resource of a request: "leases", "pods/binding"
+	Intercepts     Key = "takes"           // each resource that a webhook or policy matches
+	Verb           Key = "verb"            // as in the API server's metrics: "PUT", "LIST"
+	Operation      Key = "operation"       // of a request from the API server to etcd: "list", "create"
+	Code           Key = "code"            // an HTTP status, "5xx", or a gRPC code
+	HealthCheck    Key = "check"           // a failing check of /readyz or /livez
+	Level          Key = "level"           // an API Priority and Fairness level
+	Queue          Key = "queue"           // a controller's work queue
+	Webhook        Key = "webhook"         // the name of an admission webhook
+	StorageClass   Key = "storage-class"   // the name of one that is missing
+	Policy         Key = "policy"          // the name of an admission policy
+	Group          Key = "group"           // an API group
+	GroupVersion   Key = "groupversion"    // "metrics.k8s.io/v1beta1"
+	Owner          Key = "owner"           // a workload that lacks pods: "Deployment shop/web"
+	Creator        Key = "creator"         // the object of a FailedCreate Event: "replicaset/shop/web-5d8f"
+	Pressure       Key = "pressure"        // the condition that a node's MemoryPressure or DiskPressure stands for
+	Taint          Key = "taint"           // the key of a taint that pods do not tolerate
+	Follows        Key = "follows"         // the check that found the inner error of the same message
+	Log            Key = "read"            // the process or file whose log has the message
+	Label          Key = "label"           // a topology label that sets the nodes apart from healthy ones: "KEY=VALUE"
+	ExitCode       Key = "exitcode"        // of the last run of a process
 )
 
 // A Flag is a yes-or-no attribute of a finding.

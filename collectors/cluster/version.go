@@ -36,6 +36,9 @@ type Access struct {
 
 	Client *collectors.Cert  `json:"client"` // the client certificate; nil without one, or in a recording of before
 	CA     []collectors.Cert `json:"ca"`     // what the kubeconfig trusts
+
+	// IsKubeadmAdmin says that the kubeconfig embeds a certificate for the user of kubeadm's admin.conf.
+	IsKubeadmAdmin bool `json:"kubeadmAdmin,omitempty"`
 }
 
 // HowReached is the kubeconfig's account of the cluster.

@@ -80,7 +80,8 @@ func (c *claims) close(l *Loop, now time.Time) {
 type UnboundClaim struct {
 	Why          string
 	ClassMissing bool
-	Compared     bool // Why is about the nearest volume
+	Class        string // set if it is missing
+	Compared     bool   // Why is about the nearest volume
 	// Provisioner is the one that has been asked for the volume, if any.
 	Provisioner string
 
@@ -103,7 +104,7 @@ func (c *claims) unbound(o *corev1.PersistentVolumeClaim) UnboundClaim {
 	case *class == "" || sc.Provisioner == noProvisioner:
 		return UnboundClaim{Why: "no matching PersistentVolume", static: o}
 	case !known && c.allClasses:
-		return UnboundClaim{Why: "the StorageClass " + *class + " does not exist", ClassMissing: true}
+		return UnboundClaim{Why: "the StorageClass " + *class + " does not exist", ClassMissing: true, Class: *class}
 	}
 	return UnboundClaim{Why: "no volume of StorageClass " + *class + " yet"}
 }

@@ -44,6 +44,8 @@ type FoundSnapshots struct {
 	Rival *SnapshotFile `json:"rival,omitempty"`
 	// Skipped has a few newer ones.
 	Skipped []SnapshotFile `json:"skipped,omitempty"`
+	// Incomplete says that the search ran out of time, so the node may have a newer one.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // A SnapshotFile is a file that looks like a snapshot of etcd.
@@ -131,6 +133,8 @@ type EtcdData struct {
 	Snapshot  time.Time `json:"snapshot,omitzero"` // when the newest was written
 	Snapshots int       `json:"snapshots"`
 
+	// Damage is the first flaw in the database of a stopped member. It is empty if a short reading found none.
+	Damage string `json:"damage,omitempty"`
 	// LacksWAL says that member/wal does not exist. Older captures do not tell.
 	LacksWAL bool `json:"lacksWAL,omitempty"`
 	// Initialized is when etcd created the directory with an empty database. It is zero

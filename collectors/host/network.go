@@ -78,6 +78,8 @@ type CNIConfig struct {
 	Modified time.Time `json:"modified"`
 	// Hides is the usable file that the runtime would load without this one, if there is one.
 	Hides string `json:"hides,omitempty"`
+	// Renamed is the usable file that the plugin has renamed in order to be the only one, if Hides is empty.
+	Renamed string `json:"renamed,omitempty"`
 	// Agents has the usual parts of the name of the DaemonSet that runs its plugin, if it is a well-known one.
 	// Spaces separate them, which keeps this type comparable.
 	Agents string `json:"agents,omitempty"`

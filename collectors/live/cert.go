@@ -31,6 +31,7 @@ func (g *given) tell(config *rest.Config) {
 	if cs := certificates(c.CertData); len(cs) > 0 {
 		g.Client, g.ClientUntil = certOf(cs[0]), &cs[0].NotAfter // what follows the first are its issuers
 		g.Client.Subject = ""                                    // as whom we are known is nobody's business
+		g.IsKubeadmAdmin = cs[0].Subject.CommonName == "kubernetes-admin" && len(config.CertData) > 0
 	}
 	for _, x := range certificates(c.CAData) {
 		g.CA = append(g.CA, *certOf(x))

@@ -48,6 +48,8 @@ type given struct {
 	Client *collectors.Cert  `json:"client,omitempty"`
 	CA     []collectors.Cert `json:"ca,omitempty"`
 
+	IsKubeadmAdmin bool `json:"kubeadmAdmin,omitempty"`
+
 	// These are explained at access.Path.
 	ForwardProxy string `json:"forwardProxy,omitempty"`
 	LocalPort    bool   `json:"localPort,omitempty"`

@@ -28,13 +28,25 @@ func (s *Source) unusableCNI() *host.CNIConfig {
 		return nil
 	}
 	unusable := &host.CNIConfig{Path: files[0], Flaw: flaw, Modified: st.ModTime().UTC(), Agents: strings.Join(s.agentsOf(files[0]), " ")}
-	if len(files) > 1 && !isPackagedNetwork(files[1]) {
-		if flaw, isRead := s.inspectCNI(files[1], runtime.Config); isRead && flaw == "" {
-			unusable.Hides = files[1]
+	isUsable := func(file string) bool {
+		flaw, isRead := s.inspectCNI(file, runtime.Config)
+		return isRead && flaw == "" && !isPackagedNetwork(file)
+	}
+	if len(files) > 1 && isUsable(files[1]) {
+		unusable.Hides = files[1]
+	}
+	if len(files) == 1 && strings.Contains(unusable.Agents, "cilium") && s.lacksPodOf("cilium-cni") {
+		dir := path.Dir(files[0])
+		names := slices.DeleteFunc(s.namesIn(dir, ciliumSuffix), func(name string) bool { return !isUsable(path.Join(dir, name)) })
+		if len(names) == 1 {
+			unusable.Renamed = path.Join(dir, names[0])
 		}
 	}
 	return unusable
 }
+
+// ciliumSuffix is what Cilium appends to the names of the other plugins' files (cilium, cleanupOtherCNI).
+const ciliumSuffix = ".cilium_bak"
 
 // isPackagedNetwork reports whether a file comes with a container tool. Pods on such a network cannot reach other nodes.
 func isPackagedNetwork(file string) bool {
@@ -57,7 +69,7 @@ func (s *Source) inspectCNI(file string, runtime []host.Assignment) (flaw string
 		cniPlugin
 		Plugins []cniPlugin
 	}
-	switch isList := path.Ext(file) == ".conflist"; {
+	switch isList := path.Ext(strings.TrimSuffix(file, ciliumSuffix)) == ".conflist"; {
 	case len(bytes.TrimSpace(content)) == 0:
 		return "is empty", true
 	case json.Unmarshal(content, &config) != nil:

@@ -26,6 +26,11 @@ func TestUnusableCNI(t *testing.T) {
 			"a plugin without its pod", map[string]string{"05-b.conf": calico, "10-a.conflist": list, logs + "kube-system_etcd-a_1": ""},
 			"/etc/cni/net.d/05-b.conf is left over from the plugin calico, which has no pod on this node, and hides 10-a.conflist",
 		},
+		{
+			"Cilium has renamed the other file",
+			map[string]string{"05-c.conf": `{"type": "cilium-cni"}`, "10-a.conflist.cilium_bak": list, logs + "kube-system_etcd-a_1": ""},
+			"/etc/cni/net.d/05-c.conf is left over from the plugin cilium-cni, which has no pod on this node, and renamed 10-a.conflist.cilium_bak",
+		},
 		{"a tool's own network", map[string]string{"05-b.conf": "", "87-podman-bridge.conflist": list}, "/etc/cni/net.d/05-b.conf is empty"},
 		{"two broken files", map[string]string{"05-b.conf": "", "10-a.conflist": ""}, "/etc/cni/net.d/05-b.conf is empty"},
 		{"cut off", map[string]string{"10-a.conflist": list[:20]}, "/etc/cni/net.d/10-a.conflist is not valid JSON"},
@@ -46,6 +51,9 @@ func TestUnusableCNI(t *testing.T) {
 			got := ""
 			if c := newSource(Config{Root: root}, nil).unusableCNI(); c != nil {
 				got = c.Path + " " + c.Flaw
+				if c.Renamed != "" {
+					got += ", and renamed " + filepath.Base(c.Renamed)
+				}
 				if c.Hides != "" {
 					got += ", and hides " + filepath.Base(c.Hides)
 				}

@@ -72,6 +72,9 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 	if data, ok := d.Data(); ok && isNearlyFull(data) {
 		d.Largest = inBackground(ctx, searchTime, func(ctx context.Context) []host.LargeFiles { return s.largestFiles(ctx, data) })
 	}
+	if data := d.Etcd; data != nil && data.DB > 0 && !data.LacksWAL && len(n.Of(host.Etcd)) == 0 {
+		data.Damage = inBackground(ctx, damageTime, func(ctx context.Context) string { return s.damageIn(ctx, data.Path) })
+	}
 	if mayNeedRestore(n, d) {
 		d.Restorable = inBackground(ctx, searchTime+verifyTime, func(ctx context.Context) *host.FoundSnapshots {
 			return s.findSnapshots(ctx, startedEmptyAt(d))

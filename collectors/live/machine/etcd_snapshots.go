@@ -64,9 +64,10 @@ func startedEmptyAt(d host.Disks) time.Time {
 // emptiedAt, if that is set, because a backup job goes on to save the empty database.
 func (s *Source) findSnapshots(ctx context.Context, emptiedAt time.Time) *host.FoundSnapshots {
 	clusterCA, _ := readSome(s.at("/etc/kubernetes/pki/ca.crt"), smallFile) // without it, no snapshot counts as foreign
-	var found host.FoundSnapshots
+	candidates, isComplete := s.snapshotCandidates(ctx)
+	found := host.FoundSnapshots{Incomplete: !isComplete}
 	intact := 0
-	for _, file := range s.snapshotCandidates(ctx) {
+	for _, file := range candidates {
 		switch {
 		case file.State == host.SnapshotCompressed:
 		case !emptiedAt.IsZero() && file.Saved.After(emptiedAt):
@@ -114,7 +115,7 @@ func verifySnapshot(ctx context.Context, file string, clusterCA []byte) (state h
 }
 
 // snapshotCandidates lists the files that have the name or the size of a snapshot, the newest first.
-func (s *Source) snapshotCandidates(ctx context.Context) (files []host.SnapshotFile) {
+func (s *Source) snapshotCandidates(ctx context.Context) (files []host.SnapshotFile, isComplete bool) {
 	ctx, cancel := context.WithTimeout(ctx, searchTime)
 	defer cancel()
 	enter := func(dir string, _ fs.DirEntry) bool {
@@ -140,7 +141,7 @@ func (s *Source) snapshotCandidates(ctx context.Context) (files []host.SnapshotF
 	s.walk(ctx, slices.Concat(s.dirsOfBackupJobs(ctx), snapshotDirs), enter, visit)
 	s.walk(ctx, []string{"/"}, enter, visit)
 	slices.SortFunc(files, func(a, b host.SnapshotFile) int { return cmp.Or(b.Saved.Compare(a.Saved), cmp.Compare(b.Path, a.Path)) })
-	return slices.Compact(files)
+	return slices.Compact(files), ctx.Err() == nil
 }
 
 // isProtected reports false for a file that any user of the node can have written. Whoever writes a snapshot decides who

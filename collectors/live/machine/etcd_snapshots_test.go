@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -128,5 +129,13 @@ func TestTheLargestFilesAreNeverEtcdsOwn(t *testing.T) {
 	}
 	if want := []string{"/var/log/audit", "/var/tmp/dump", "/var/lib/etcd/core.1"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestASearchThatRunsOutOfTimeIsIncomplete(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if found := newSource(Config{Root: t.TempDir()}, nil).findSnapshots(ctx, time.Time{}); !found.Incomplete {
+		t.Errorf("got %+v", found)
 	}
 }

@@ -32,54 +32,41 @@ type Directory []string
 // roles are the words in the names of Deployments that do work for others.
 var roles = []string{"provisioner", "csi", "inject", "cert", "controller", "operator", "manager", "webhook"}
 
-// mostDeployments bounds memory.
-const mostDeployments = 1000
-
 var everywhere = collectors.Target{Component: collectors.Controllers, Addr: "kube:"}
 
-// Deployments are the Deployments that are named like a controller. The fact shares its list with those of package controllers.
-var Deployments = &collectors.Fact[Directory]{
-	ID:      "addons.deployments",
-	Doc:     "the Deployments that are named like a controller, a provisioner or a CA injector",
-	Needs:   []collectors.Any{cluster.Clock}, // so that it is ready with the other facts about this list
-	Targets: collectors.Single(everywhere),
-	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{{Verb: collectors.List, URL: "kube:/apis/apps/v1/deployments"}}
-	},
-	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
-		var all Directory
-		return collectors.Folder[Directory]{
-			Add: func(_ int, o objects.Object) {
-				hasRole := slices.ContainsFunc(roles, func(role string) bool { return strings.Contains(o.GetName(), role) })
-				if hasRole && len(all) < mostDeployments {
-					all = append(all, o.GetNamespace()+"/"+o.GetName())
-				}
-			},
-			Done: func([]collectors.Answered) (Directory, error) { return all, nil },
-		}
-	},
-}
+// Deployments are the Deployments that are named like a controller.
+var Deployments = directoryOf("deployments", "the Deployments that are named like a controller, a provisioner or a CA injector",
+	func(o objects.Object) bool {
+		return slices.ContainsFunc(roles, func(role string) bool { return strings.Contains(o.GetName(), role) })
+	})
 
-// DaemonSets are the cluster's DaemonSets. The fact shares its list with those of package controllers.
-var DaemonSets = &collectors.Fact[Directory]{
-	ID:      "addons.daemonsets",
-	Doc:     "the names of the DaemonSets, such as that of the network plugin",
-	Needs:   []collectors.Any{cluster.Clock},
-	Targets: collectors.Single(everywhere),
-	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{{Verb: collectors.List, URL: "kube:/apis/apps/v1/daemonsets"}}
-	},
-	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
-		var all Directory
-		return collectors.Folder[Directory]{
-			Add: func(_ int, o objects.Object) {
-				if o.GetDeletionTimestamp() == nil && len(all) < mostDeployments {
-					all = append(all, o.GetNamespace()+"/"+o.GetName())
-				}
-			},
-			Done: func([]collectors.Answered) (Directory, error) { return all, nil },
-		}
-	},
+// DaemonSets are the cluster's DaemonSets.
+var DaemonSets = directoryOf("daemonsets", "the names of the DaemonSets, such as that of the network plugin",
+	func(o objects.Object) bool { return o.GetDeletionTimestamp() == nil })
+
+// directoryOf returns a fact that shares its list with those of package controllers. It keeps every wanted name, because
+// its readers conclude from a name that is absent or unique.
+func directoryOf(resource, doc string, isWanted func(objects.Object) bool) *collectors.Fact[Directory] {
+	return &collectors.Fact[Directory]{
+		ID:      "addons." + resource,
+		Doc:     doc,
+		Needs:   []collectors.Any{cluster.Clock}, // so that it is ready with the other facts about this list
+		Targets: collectors.Single(everywhere),
+		Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
+			return []collectors.Request{{Verb: collectors.List, URL: "kube:/apis/apps/v1/" + resource}}
+		},
+		Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
+			var all Directory
+			return collectors.Folder[Directory]{
+				Add: func(_ int, o objects.Object) {
+					if isWanted(o) {
+						all = append(all, o.GetNamespace()+"/"+o.GetName())
+					}
+				},
+				Done: func([]collectors.Answered) (Directory, error) { return all, nil },
+			}
+		},
+	}
 }
 
 // Containing returns the first workload whose name contains one of some parts, or "".
