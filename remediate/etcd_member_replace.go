@@ -81,7 +81,7 @@ func planReplacement(p *planner) error {
 	p.add(Step{
 		Action: p.onSubject(StopMember),
 		Why:    why + "; the kubelet must not restart it meanwhile",
-		Effect: "an API server that uses only this member is down until the last step",
+		Effect: "an API server that uses only this member is down until the last step, and is restarted",
 		Manual: "mv " + staticetcd.Manifest + " " + staticetcd.StoppedManifest,
 		Undo:   "mv " + staticetcd.StoppedManifest + " " + staticetcd.Manifest,
 	})

@@ -232,7 +232,7 @@ func (g *gate) fit(name string) *checks.Check {
 			p.Warn(target(name), "is a learner")
 		case front-st.RaftIndex > maxLag/10:
 			p.Warn(target(name), "is %d entries behind: its followers would wait for it", front-st.RaftIndex)
-		case measured.LeadsSlowly(name, g.plan.State.Leader):
+		case measured.LeadsSlowly(name, g.plan.State.Leader) && !measured.Relieves(name, g.plan.State.Leader):
 			p.Warn(target(name), "would be a slow leader: its WAL fsync and peer RTT add about %s to a write", checks.Seconds(measured.LeaderDelay(name)))
 		default:
 			p.OK(target(name), "is a voter, %d entries behind", front-st.RaftIndex)

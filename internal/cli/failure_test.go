@@ -110,6 +110,7 @@ var clusterCommands = []struct {
 	{line: "fix nodes a b --remove spec.unschedulable", codes: [3]int{4, 4, 4}},
 	{line: "fix restart-workload deployment/web", codes: [3]int{4, 4, 4}},
 	{line: "fix evict web-1", codes: [3]int{4, 4, 4}},
+	{line: "fix helm-history", codes: [3]int{4, 4, 4}},
 	{line: "fix retry-workloads", codes: [3]int{4, 4, 4}},
 	{line: "fix ca-bundle guard -n shop", codes: [3]int{4, 4, 4}},
 	{line: "fix finalizers example.com/cleanup -n shop", codes: [3]int{4, 4, 4}},
@@ -193,7 +194,10 @@ func writeKubeconfig(t *testing.T, server, user string) string {
 
 func TestEveryCommandIsTestedForFailure(t *testing.T) {
 	// These start from local files, and work without the API server.
-	covered := []string{"config view", "etcd restore-runbook", "fix manifest", "fix kubeconfig", "fix kubelet-config", "fix undo"}
+	covered := []string{
+		"config view", "etcd restore-runbook", "fix manifest", "fix kubeconfig", "fix kubelet-config", "fix undo",
+		"fix component-config", "fix admin-certificate",
+	}
 	for _, command := range clusterCommands {
 		covered = append(covered, command.line)
 	}

@@ -53,6 +53,10 @@ nothing changed, 5 not fixed or stopped partway, 64 usage error.`,
 			namesID := cmd.Flags().Changed("problem") || cmd.Flags().Changed("resume")
 			onlyLists := f.yes || f.dryRun || len(f.source.From) > 0 || !a.isInteractive()
 			switch {
+			case namesRecipe && f.peer != "":
+				return a.serveRecipe(cmd, &f, args)
+			case f.node.SSH.On && slices.Equal(args, []string{remediate.MemberReplace.ID}):
+				return a.replaceMemberOverSSH(cmd, &f)
 			case namesRecipe:
 				return a.runRecipe(cmd, &f.recipeFlags, args)
 			case onlyLists && !namesID:
@@ -67,6 +71,7 @@ nothing changed, 5 not fixed or stopped partway, 64 usage error.`,
 	f.addPreview(cmd.Flags())
 	f.addDialogue(cmd.Flags())
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
+	addPeer(cmd.Flags(), &f.peer)
 	cmd.AddCommand(a.editCommands()...)
 	return cmd
 }

@@ -27,6 +27,7 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixManifest(),
 		a.fixKubeconfig(),
 		a.fixKubeletConfig(),
+		a.fixComponentConfig(),
 		a.fixCredentials(),
 		a.fixRestartComponent(),
 		a.fixCNI(),
@@ -36,6 +37,8 @@ func (a *app) editCommands() []*cobra.Command {
 		a.fixRestartWorkload(),
 		a.fixEvict(),
 		a.fixRetryWorkloads(),
+		a.fixHelmHistory(),
+		a.fixAdminCertificate(),
 		a.fixRBACDefaults(),
 		a.fixThrottle(),
 		a.fixCABundle(),
@@ -119,6 +122,7 @@ var changeUsage = map[edit.Op]string{
 	edit.RollBack:           "give a Deployment or DaemonSet its previous pod template",
 	edit.ExemptControlPlane: "let Leases and the control plane's status updates bypass the `WEBHOOK`",
 	edit.RemoveLeftover:     "move out this `FILE` of the CNI directory",
+	edit.ReleaseLeaked:      "free the addresses that this `DIRECTORY` of host-local reserves for no pod",
 	edit.Stop:               "stop the service",
 	edit.LimitCPU:           "limit the service to this `PERCENTAGE` of one core",
 	edit.CopyFrom:           "create the StorageClass as a copy of this `CLASS`",
@@ -148,6 +152,7 @@ func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
 	r := txn.Runner{Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
 	r.ID = f.editID
 	r.OnUnverified = a.step.OnUnverified
+	r.OnOutage = a.step.OnOutage
 	switch {
 	case f.yes:
 	case f.peer != "":
@@ -157,6 +162,7 @@ func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
 	}
 	if f.peer != "" {
 		r.OnVerified = f.nearEnd.Verified
+		r.OnOutage = f.nearEnd.Outage
 		r.UndoFlags = " --ssh=" + command.Quote(f.peer)
 	} else if f.source.HostRoot != "" {
 		r.UndoFlags = " --host-root " + command.Quote(f.source.HostRoot)

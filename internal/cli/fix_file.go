@@ -66,8 +66,21 @@ kubelet.
 	}, edit.SetGate, edit.RemoveGate)
 }
 
+func (a *app) fixComponentConfig() *cobra.Command {
+	return a.fixFile(edit.ComponentConfig, &cobra.Command{
+		Use:   "component-config POD",
+		Short: "Edit the scheduler's configuration or the audit policy",
+		Long: `Show the diff of the file that kube-scheduler's --config or kube-apiserver's
+--audit-policy-file names, ask, replace the file and restart the component.
+` + fileEditHelp,
+		Example:   `  ktriage fix component-config kube-apiserver --set apiVersion=audit.k8s.io/v1`,
+		ValidArgs: []string{"kube-scheduler", "kube-apiserver"},
+	})
+}
+
 func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra.Command {
 	var f editFlags
+	ops = append(ops, edit.Set, edit.Remove, edit.Append)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		file := &edit.File{Kind: kind, Changes: f.changes}
 		switch {
@@ -82,7 +95,7 @@ func (a *app) fixFile(kind edit.Kind, cmd *cobra.Command, ops ...edit.Op) *cobra
 		}
 		return a.editOnNodes(cmd, &f, file)
 	}
-	f.addChanges(cmd.Flags(), append(ops, edit.Set, edit.Remove, edit.Append)...)
+	f.addChanges(cmd.Flags(), ops...)
 	f.addNodeEdit(cmd)
 	return cmd
 }

@@ -19,6 +19,7 @@ const ofDialogue = "ktriage.dev/of-dialogue"
 type fixFlags struct {
 	recipeFlags
 	problem, resume string
+	peer            string // the host, on the far end of --ssh
 	again           bool
 	wait            time.Duration
 
@@ -86,9 +87,13 @@ func changedFlag(cmd *cobra.Command, matches func(*pflag.Flag) bool) (name strin
 func isOfDialogue(flag *pflag.Flag) bool { return flag.Annotations[ofDialogue] != nil }
 
 func isOnlyOfRecipe(flag *pflag.Flag) bool {
+	return isRecipeOption(flag) && !slices.Contains(passedToSteps, flag.Name)
+}
+
+func isRecipeOption(flag *pflag.Flag) bool {
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(recipeFlags).addOptions(options)
-	return options.Lookup(flag.Name) != nil && !slices.Contains(passedToSteps, flag.Name)
+	return options.Lookup(flag.Name) != nil
 }
 
 // diagnosisOptions returns those of a run of doctor that records nothing.

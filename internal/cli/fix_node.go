@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/ipam"
 	"github.com/ktriage/ktriage/internal/maintain/nodeunit"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -17,23 +18,34 @@ import (
 func (a *app) fixCNI() *cobra.Command {
 	var f editFlags
 	cmd := &cobra.Command{
-		Use:   string(edit.CNI) + " --" + string(edit.RemoveLeftover) + " FILE",
-		Short: "Move out a CNI configuration that hides the working one",
-		Long: `The container runtime loads only the first file of its CNI directory. Move that
-file into the journal if it cannot work and the next one can. Nothing restarts.
+		Use:   string(edit.CNI),
+		Short: "Move out a leftover CNI configuration, or free leaked pod addresses",
+		Long: `The container runtime loads only the first file of its CNI directory.
+--remove-leftover moves that file into the journal if it cannot work and the
+next one can. If Cilium has renamed the next one, it is brought back.
+
+--release-leaked deletes the reservations of the host-local IPAM plugin that
+belong to no sandbox and to no network namespace. Neither restarts anything.
+
 Run it as root on the node, or add --ssh to go through nodes one at a time.
 
 ` + editExitCodes,
-		Example:           `  ktriage fix cni --remove-leftover /etc/cni/net.d/05-cilium.conflist --ssh=cp-1`,
+		Example: `  ktriage fix cni --remove-leftover /etc/cni/net.d/05-cilium.conflist --ssh=cp-1
+  ktriage fix cni --release-leaked /var/lib/cni/networks/cbr0`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 || len(f.changes) != 1 {
-				return usererr.Usagef("expected only --%s FILE", edit.RemoveLeftover)
+				return usererr.Usagef("expected either --%s FILE or --%s DIRECTORY", edit.RemoveLeftover, edit.ReleaseLeaked)
 			}
-			return a.editOnNodes(cmd, &f, &edit.File{Kind: edit.CNI, Changes: f.changes})
+			request := &edit.File{Kind: edit.CNI, Changes: f.changes}
+			if f.changes[0].Op == edit.RemoveLeftover {
+				return a.editOnNodes(cmd, &f, request)
+			}
+			sandboxes := func(ctx context.Context) ([]string, error) { return a.editedNode(&f).SandboxIDs(ctx) }
+			return a.performOnNodes(cmd, &f, request, &ipam.Release{Dir: f.changes[0].Name, Sandboxes: sandboxes, InUse: ipam.AddressesInUse})
 		},
 	}
-	f.addChanges(cmd.Flags(), edit.RemoveLeftover)
+	f.addChanges(cmd.Flags(), edit.RemoveLeftover, edit.ReleaseLeaked)
 	f.addNodeEdit(cmd)
 	return cmd
 }
@@ -48,7 +60,8 @@ node, or add --ssh to go through nodes one at a time.
 
 It refuses the services of Kubernetes, and the databases, storage servers, network
 services and package managers that it knows by name. It stops no service that a
-running unit requires. It prints the command that takes the change back.
+running unit requires. A timer that starts the service more than once an hour
+is stopped too. It prints the command that takes the change back.
 
 Exit codes: 0 done, 4 refused with nothing changed, 5 failed, 64 usage error.`,
 		Example: `  ktriage fix unit backup.service --stop --ssh=cp-1
@@ -63,19 +76,24 @@ Exit codes: 0 done, 4 refused with nothing changed, 5 failed, 64 usage error.`,
 			if err != nil {
 				return err
 			}
-			if f.source.HostRoot != "" {
-				return usererr.Usagef("a service cannot be changed under --host-root")
-			}
-			return a.onNodes(cmd, &f, remoteedit.Command{Edit: request.Args()[2:]}, func(ctx context.Context) error {
-				err := a.runner(&f, maintain.FileJournal("")).Perform(ctx, action)
-				if errors.Is(err, txn.ErrNoChange) && f.nearEnd != nil {
-					f.nearEnd.Verified()
-				}
-				return err
-			})
+			return a.performOnNodes(cmd, &f, request, action)
 		},
 	}
 	f.addChanges(cmd.Flags(), edit.Stop, edit.LimitCPU)
 	f.addNodeEdit(cmd)
 	return cmd
+}
+
+// performOnNodes performs an action on this machine, or has each host of --ssh carry out the request for it.
+func (a *app) performOnNodes(cmd *cobra.Command, f *editFlags, request *edit.File, action txn.Action) error {
+	if f.source.HostRoot != "" {
+		return usererr.Usagef("--%s does not work under --host-root", request.Changes[0].Op)
+	}
+	return a.onNodes(cmd, f, remoteedit.Command{Edit: request.Args()[2:]}, func(ctx context.Context) error {
+		err := a.runner(f, maintain.FileJournal("")).Perform(ctx, action)
+		if errors.Is(err, txn.ErrNoChange) && f.nearEnd != nil {
+			f.nearEnd.Verified()
+		}
+		return err
+	})
 }

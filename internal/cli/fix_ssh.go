@@ -26,7 +26,11 @@ func (f *editFlags) addNodes(fs *pflag.FlagSet) {
 	_ = fs.SetAnnotation("continue-unverified", notASetting, []string{"true"})
 	fs.Func("skip-exercise", "skip the tests with these `names`, which the preview lists; the edit then ends as not verified", f.addSkipped)
 	_ = fs.SetAnnotation("skip-exercise", notASetting, []string{"true"})
-	fs.StringVar(&f.peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
+	addPeer(fs, &f.peer)
+}
+
+func addPeer(fs *pflag.FlagSet, host *string) {
+	fs.StringVar(host, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
 	_ = fs.MarkHidden(remoteedit.PeerFlag)
 }
 
@@ -89,6 +93,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 	}
 	remote.Name, remote.Args = "fix "+cmd.Name(), args
 	remote.OnUnverified = a.step.OnUnverified
+	remote.OnOutage = a.step.OnOutage
 	policy := remoteedit.Ask
 	switch {
 	case f.continueUnverified:

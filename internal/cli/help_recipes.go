@@ -25,7 +25,7 @@ var recipeUsage = map[string]struct{ flags, example string }{
 	"etcd-disarm":         {"quota-backend-bytes allow-down", "--etcd-via exec"},
 	"etcd-snapshot":       {"file members", "--file /backup/etcd.db"},
 	"etcd-move-leader":    {"to" + etcdGuardFlags, "--to cp-2"},
-	"etcd-member-replace": {"members file no-snapshot assume-down max-stall host-root", "--file /backup/before.db"},
+	"etcd-member-replace": {"members file no-snapshot assume-down max-stall host-root", "--ssh=cp-2 --file /backup/before.db"},
 	"etcd-member-remove":  {"members file no-snapshot assume-down allow-down", "--members cp-3 --etcd-via exec"},
 	"webhook-open":        {"objects", "--objects validatingwebhookconfiguration/policy"},
 	"apiservice-remove":   {"objects", "--objects apiservice/v1beta1.metrics.k8s.io"},

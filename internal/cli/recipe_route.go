@@ -54,17 +54,20 @@ func sameCommand(cmd *cobra.Command) command.Args {
 	args := command.Args{cmd.Name()}.With(cmd.Flags().Args()...)
 	omitted := slices.Concat(inheritedKube, inheritedEtcd, inheritedOwn, []string{"etcd-password"})
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		value := flag.Value.String()
-		if list, isList := flag.Value.(pflag.SliceValue); isList {
-			value = strings.Join(list.GetSlice(), ",")
-		}
-		switch {
-		case slices.Contains(omitted, flag.Name):
-		case flag.NoOptDefVal == value:
-			args = args.With("--" + flag.Name)
-		default:
-			args = args.With("--" + flag.Name + "=" + value)
+		if !slices.Contains(omitted, flag.Name) {
+			args = args.With(asArgument(flag))
 		}
 	})
 	return args
+}
+
+func asArgument(flag *pflag.Flag) string {
+	value := flag.Value.String()
+	if list, isList := flag.Value.(pflag.SliceValue); isList {
+		value = strings.Join(list.GetSlice(), ",")
+	}
+	if flag.NoOptDefVal == value {
+		return "--" + flag.Name
+	}
+	return "--" + flag.Name + "=" + value
 }

@@ -6,8 +6,17 @@ const CNI Kind = "cni"
 // RemoveLeftover moves out the file Name, which cannot work and keeps the runtime from loading the next file.
 const RemoveLeftover Op = "remove-leftover"
 
+// ReleaseLeaked frees the addresses that the host-local IPAM plugin reserves in the directory Name for pods that are gone.
+const ReleaseLeaked Op = "release-leaked"
+
 // Unit is the kind of an edit that holds back a systemd service which competes with the control plane. It changes no file.
 const Unit Kind = "unit"
+
+// MemberReplacement is the recipe that rebuilds the etcd member of a node. Like an edit, it reaches that node with --ssh.
+const MemberReplacement Kind = "etcd-member-replace"
+
+// AdminCertificate renews the operator's copy of admin.conf with the CA of a node. It changes nothing on that node.
+const AdminCertificate Kind = "admin-certificate"
 
 // The changes of a [Unit].
 const (

@@ -7,8 +7,11 @@ import (
 )
 
 // ComponentConfig is the kind of an edit of a file that a flag of a static pod names, such as an audit policy. The edit's Name is
-// that pod. Only ktriage fix revert makes such an edit.
+// that pod.
 const ComponentConfig Kind = "component-config"
+
+// ConfigFlags has, by component, the flag whose file ktriage fix component-config edits. A revert can replace other files too.
+var ConfigFlags = map[host.Role]string{host.Scheduler: "config", host.APIServer: "audit-policy-file"}
 
 // Replace repairs the file Name from another content, whose digest is Value. It is the only change of its edit, and
 // Revert.Replacement says where the content is.

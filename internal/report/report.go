@@ -64,6 +64,8 @@ type Report struct {
 	Changes *Changes `json:"changes,omitempty"`
 	// Viewpoints are the nodes that were seen from within, with --ssh or in captures that were merged.
 	Viewpoints []string `json:"viewpoints,omitempty"`
+	// ProvenNodes are the nodes that --ssh has reached, and that have the CA certificate of the kubeconfig.
+	ProvenNodes []string `json:"-"`
 	// FoundHosts are those that --ssh tried because the API server did not list the nodes.
 	FoundHosts []FoundHost `json:"foundHosts,omitempty"`
 	// Input describes the files that were read, if any.

@@ -23,6 +23,8 @@ type Young struct {
 	After string `json:"after,omitempty"`
 	// IsLatestAttempt says that the work has met an error, and that its function has not been seen to work since.
 	IsLatestAttempt bool `json:"-"`
+	// IsRefused says that the scheduler has found no node for it, and that its grace period ends within a minute.
+	IsRefused bool `json:"-"`
 }
 
 // mostYoung keeps the report of a busy cluster small.
@@ -38,6 +40,7 @@ func youngWork(r Run, functions []function.Status) (out []Young) {
 		x.IsLatestAttempt = len(work.Quotes) > 0 && slices.ContainsFunc(functions, func(f function.Status) bool {
 			return f.State == function.Unknown && isAttemptAt(work.Finding, f.Name)
 		})
+		x.IsRefused = work.Observation.Kind == condition.PodsUnschedulable && work.Has(timeline.DueSoon)
 		out = append(out, x)
 	}
 	return out
@@ -59,4 +62,13 @@ func (r *Report) FirstVictim() *Young {
 		}
 	}
 	return nil
+}
+
+// Undecided returns the waiting work that is worth a second look, or nil. A refused pod is, although others are scheduled.
+func (r *Report) Undecided() *Young {
+	refused := slices.IndexFunc(r.Young, func(work Young) bool { return work.IsRefused })
+	if victim := r.FirstVictim(); victim != nil || refused < 0 {
+		return victim
+	}
+	return &r.Young[refused]
 }

@@ -76,7 +76,7 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 		return out, err
 	}
 	if pause := d.secondLook(out.Report); pause > 0 {
-		env.Note("%s: work has only just begun to wait, so ktriage looks again in %s; --window 10s skips that", term.Clean(out.Report.FirstVictim().Target.String()), pause)
+		env.Note("%s: work has only just begun to wait, so ktriage looks again in %s; --window 10s skips that", term.Clean(out.Report.Undecided().Target.String()), pause)
 		if Sleep(ctx, pause) == nil {
 			return env.doctorOnce(ctx, d, baseline)
 		}
@@ -92,16 +92,23 @@ func awaitsScheduler(rep *report.Report) bool {
 // stuckAfter is a little more than the grace period of most waiting work.
 const stuckAfter = controllers.Patience + 5*time.Second
 
+// refusedAfter is a little more than the grace period of an unschedulable pod, on a cluster without an autoscaler.
+const refusedAfter = 33 * time.Second
+
 // secondLook returns how long to wait before a live run is repeated, or 0. Waiting work may be the first victim of a fault.
 // A run whose duration the user has chosen is not repeated, nor is one that has found an outage.
 func (d DoctorOptions) secondLook(rep *report.Report) time.Duration {
-	work := rep.FirstVictim()
+	work := rep.Undecided()
 	isLive := len(d.Source.From) == 0 && !rep.Remembered
 	hasOwnDuration := d.Source.WindowSet || d.Wait > 0 || d.Continue != nil
 	if work == nil || !isLive || hasOwnDuration || rep.Status == checks.Critical {
 		return 0
 	}
-	return max(0, stuckAfter-seconds(work.Seconds+rep.DurationSeconds)).Round(time.Second)
+	waited := seconds(work.Seconds + rep.DurationSeconds)
+	if rep.FirstVictim() == nil && seconds(work.Seconds) < refusedAfter {
+		return max(time.Second, refusedAfter-waited).Round(time.Second)
+	}
+	return max(0, stuckAfter-waited).Round(time.Second)
 }
 
 func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *report.Report) (Outcome, error) {

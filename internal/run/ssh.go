@@ -241,7 +241,7 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 		gap = collectors.Gapf(collectors.Malformed, "ssh %s reached a machine that calls itself %s", host, name)
 		return nodeCapture{Node: capture.Node{Name: host, Gap: gap.With("check its host name, its DNS record and its entry in ~/.ssh/config")}}
 	}
-	return nodeCapture{capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, c.Recording, login}
+	return nodeCapture{Node: capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, rec: c.Recording, login: login}
 }
 
 // suspects returns the nodes that problems name and that were not tried yet.
@@ -277,6 +277,8 @@ func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 			continue
 		}
 		switch there := identify(ctx, n.rec); here.membership(there) {
+		case Member:
+			t.nodes[i].isProven = true
 		case Foreign:
 			gap := collectors.Gapf(collectors.Malformed, "ssh reached %s, which is a node of another cluster: its CA certificate differs from the kubeconfig's", n.Name)
 			t.nodes[i] = nodeCapture{Node: capture.Node{Name: n.Name, Host: n.Host, FoundIn: n.FoundIn, Gap: gap.With("select its cluster with --context, or name this one's hosts: --ssh=HOST,USER@HOST")}}

@@ -37,6 +37,8 @@ type Config struct {
 
 	Subject  *remediate.Subject // of the plan
 	HostRoot string             // where the node's root is mounted; empty on the node itself
+	// Node, if set, is told about the local member.
+	Node Node
 }
 
 // An Actuator carries out actions. It tries nothing twice.
@@ -73,8 +75,14 @@ func (a *Actuator) Do(ctx context.Context, x remediate.Action) (remediate.Outcom
 		return a.changeMembership(ctx, x.Kind)
 	case remediate.DisarmCorrupt:
 		return a.disarmCorrupt(ctx)
-	case remediate.StopMember, remediate.MoveData, remediate.StartMember:
+	case remediate.StopMember, remediate.MoveData:
 		return a.changeStaticPod(x)
+	case remediate.StartMember:
+		outcome, err := a.changeStaticPod(x)
+		if err == nil && a.config.Node != nil {
+			a.config.Node.MemberStarting(ctx)
+		}
+		return outcome, err
 	}
 	if a.config.Kube == nil {
 		return nil, notDone("there is no kubeconfig to change objects with")

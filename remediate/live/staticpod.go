@@ -1,6 +1,7 @@
 package live
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +14,12 @@ import (
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/remediate"
 )
+
+// A Node is the machine of the member that is replaced.
+type Node interface {
+	// MemberStarting is called once the manifest of the new member is in place.
+	MemberStarting(context.Context)
+}
 
 // A staticPod changes the local member's files. Every change is a rename that
 // replaces nothing, and all paths come from the node, not from the plan.

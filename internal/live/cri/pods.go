@@ -54,6 +54,15 @@ func (c Conn) Pods(ctx context.Context) (pods []Sandbox, err error) {
 	return pods, err
 }
 
+// SandboxIDs returns the IDs of all sandboxes, including those that are not ready.
+func (c Conn) SandboxIDs(ctx context.Context) (ids []string, err error) {
+	sandboxes, err := c.Call(ctx, "ListPodSandbox", nil)
+	for _, s := range message(sandboxes).all(1) {
+		ids = append(ids, string(s.one(1)))
+	}
+	return ids, err
+}
+
 // A Status has the details of a container.
 type Status struct {
 	Exit                 int

@@ -22,6 +22,7 @@ type restartEdit struct {
 	podName string       // of a static pod
 	service *serviceEdit // has the guards of a systemd service; nil for a static pod
 
+	enables  bool  // the service is down, and would not start after a reboot
 	hasBegun bool  // the program may have been stopped
 	failure  error // of the restart or its verification
 }
@@ -91,6 +92,14 @@ func (r *restartEdit) addUnchanged(file string, text []byte) error {
 
 func (r *restartEdit) hasEffect() bool { return true }
 
+func (r *restartEdit) noteBefore(ctx context.Context) {
+	if r.service == nil || r.node.systemctl == nil || r.before[r.service.readers(r.before)[0]].ok() {
+		return
+	}
+	state, _ := r.node.systemctl(ctx, "show", "--property=UnitFileState", r.service.unit) // an unknown state is left alone
+	r.enables = strings.TrimSpace(state) == "UnitFileState=disabled"
+}
+
 // save leaves the exercises out, because an undo has nothing to verify.
 func (r *restartEdit) save(rec *record) {
 	rec.Pod = r.podName
@@ -109,6 +118,11 @@ func (r *restartEdit) conclude(ctx context.Context, runner txn.Runner, err error
 		return err
 	}
 	removal := os.Remove(runner.Journal.File(r.Entry.ID))
+	if err == nil && r.enables {
+		if _, err = r.node.systemctl(ctx, "enable", r.service.unit); err != nil {
+			err = txn.Failed(fmt.Errorf("%s runs, but will not start after a reboot: %w", r.service.unit, err))
+		}
+	}
 	if err == nil || r.failure == nil {
 		return errors.Join(err, removal)
 	}
@@ -158,6 +172,9 @@ func (r *restartEdit) preview(txn.Direction) txn.Preview {
 	notes := []string{"changes no file, and cannot be undone"}
 	if r.service != nil {
 		notes = append(notes, r.service.unit+" loads its present files, with all changes since its last start")
+	}
+	if r.enables {
+		notes[0] = "enables " + r.service.unit + " once it works, so that it starts after a reboot; systemctl disable takes that back"
 	}
 	return txn.Preview{Notes: notes}
 }

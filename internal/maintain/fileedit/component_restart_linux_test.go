@@ -73,6 +73,9 @@ func TestRestartStartsAStoppedKubelet(t *testing.T) {
 	n := r.node()
 	systemctl := n.systemctl
 	n.systemctl = func(ctx context.Context, args ...string) (string, error) {
+		if slices.Contains(args, "--property=UnitFileState") {
+			return "UnitFileState=disabled\n", nil
+		}
 		if args[0] == "show" && r.restarts == 0 {
 			return "MainPID=0\n", nil
 		}
@@ -87,6 +90,9 @@ func TestRestartStartsAStoppedKubelet(t *testing.T) {
 	r.must(e.Run(t.Context(), r.runner))
 	r.says("restarts the kubelet, which is not healthy")
 	r.says("is verified")
+	if last := r.calls[len(r.calls)-1]; last != "enable kubelet.service" {
+		t.Errorf("got the last call %q, want the kubelet enabled", last)
+	}
 }
 
 func TestAFailedRestartLeavesNothingUnfinished(t *testing.T) {

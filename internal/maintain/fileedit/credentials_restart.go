@@ -3,8 +3,10 @@ package fileedit
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -219,7 +221,8 @@ func (c *credentialsEdit) awaitRecovery(ctx context.Context) (excused, reasons [
 	err := c.node.pollUntil(ctx, func(ctx context.Context) (bool, error) {
 		v = c.observe(ctx, txn.Forward)
 		down = without(slices.Concat(c.restarted, c.awaited), v.healthy())
-		if len(down) == 0 || !time.Now().Before(deadline) {
+		isStarting := slices.ContainsFunc(down, func(name string) bool { return c.wasHealthy(name) && !v[name].running })
+		if len(down) == 0 || !time.Now().Before(deadline) || (!isStarting && c.waitsForExpiredMembers(ctx, v[string(host.Etcd)])) {
 			return true, nil
 		}
 		c.hastenInOrder(ctx, v, down)
@@ -239,6 +242,33 @@ func (c *credentialsEdit) awaitRecovery(ctx context.Context) (excused, reasons [
 		}
 	}
 	return excused, reasons
+}
+
+// waitsForExpiredMembers reports whether a member can have no quorum before the other nodes are renewed too.
+func (c *credentialsEdit) waitsForExpiredMembers(ctx context.Context, local part) bool {
+	if local.pod == nil || local.ok() || c.wasHealthy(string(host.Etcd)) {
+		return false
+	}
+	members, _ := c.node.members(ctx, local.pod) // without them, the wait goes on
+	voters, usable, _ := others(members, func(m member) bool { return !servesExpiredCertificate(ctx, cmp.Or(m.PeerURLs...)) })
+	return usable+1 <= voters/2
+}
+
+func servesExpiredCertificate(ctx context.Context, address string) (hasExpired bool) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
+		hasExpired = time.Now().After(s.PeerCertificates[0].NotAfter)
+		return nil
+	}}}
+	if conn, err := dialer.DialContext(ctx, "tcp", u.Host); err == nil { // nothing is sent
+		conn.Close()
+	}
+	return hasExpired
 }
 
 func (c *credentialsEdit) exerciseNeeds(v view, _ txn.Direction) exerciseNeeds {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -145,6 +146,30 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	if d == txn.Forward {
 		e.worked = worked
 	}
+}
+
+// WasDown implements txn.Outage. A program whose kubeconfig is refused does no work, although it passes its probes.
+func (e *Edit) WasDown() bool {
+	if e.kindName == edit.CNI { // its plan requires a configuration with which no pod starts
+		return true
+	}
+	if config, ok := e.kind.(*componentConfigEdit); ok && config.addsDefaultProfile(txn.Forward) {
+		return true
+	}
+	works := func(name string) bool {
+		var login part
+		if pod := e.before[name].pod; pod != nil {
+			login = e.before[access(pod.OnNode(pod.Flag("kubeconfig")))]
+		} else if name == kubelet {
+			login = e.before[access(e.node.kubelet)]
+		}
+		return e.before[name].ok() && (!login.seen || login.ok())
+	}
+	affected := e.kind.restarts(e.before)
+	if len(affected) == 0 {
+		affected = e.kind.readers(e.before)
+	}
+	return len(affected) > 0 && !slices.ContainsFunc(affected, works)
 }
 
 // Exercised implements txn.Exerciser.

@@ -193,6 +193,17 @@ func (n *Node) sandboxes(ctx context.Context) (all []cri.Sandbox, err error) {
 	return all, err
 }
 
+// SandboxIDs returns the IDs of all sandboxes that the node's container runtime knows.
+func (n *Node) SandboxIDs(ctx context.Context) (ids []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
+	defer cancel()
+	err = n.runtime(func(conn cri.Conn) (err error) {
+		ids, err = conn.SandboxIDs(ctx)
+		return err
+	})
+	return ids, err
+}
+
 // nodeName returns what the kubelet appends to the names of static pods. A prefix would take etcd-events for etcd.
 func (n *Node) nodeName(sandboxes []cri.Sandbox) string {
 	sandboxes = slices.DeleteFunc(slices.Clone(sandboxes), func(s cri.Sandbox) bool { return !s.Static })

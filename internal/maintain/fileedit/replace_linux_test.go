@@ -148,3 +148,21 @@ func TestALimitInAnInvalidKubeletFileIsComparedWithPresentUse(t *testing.T) {
 	r.must(r.revert(f))
 	r.holds(file, good+"maxPods: 120\n")
 }
+
+func TestAnEditOfAComponentsFileKeepsTheRest(t *testing.T) {
+	const file, rest = "/etc/kubernetes/scheduler.yaml", "# tuned\npercentageOfNodesToScore: 10\n"
+	const command = "component-config kube-scheduler --set apiVersion=v1"
+	r := newServiceRig(t, file, "apiVersion: v1beta3\n"+rest)
+	r.fails(r.fix(command), "has --config with a mounted file")
+	r.fails(r.fix("component-config etcd --set a=b"), "expected kube-scheduler or kube-apiserver")
+	r.must(r.fix("manifest kube-scheduler --set-flag config=" + file))
+	before := r.Container("kube-scheduler")
+	r.fails(r.fix("component-config kube-scheduler --append profiles=schedulerName: batch"), "would lose its default profile")
+	r.must(r.fix(command))
+	r.holds(file, "apiVersion: v1\n"+rest)
+	if r.Container("kube-scheduler") == before {
+		t.Error("the scheduler was not restarted")
+	}
+	r.must(r.undo())
+	r.holds(file, "apiVersion: v1beta3\n"+rest)
+}

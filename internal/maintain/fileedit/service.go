@@ -81,7 +81,7 @@ func (s *serviceEdit) isRuntime() bool { return unitRoles[s.unit] == host.Runtim
 
 // editsOnlyNetwork reports whether the edit is of the CNI configuration alone, which the runtime reloads by itself.
 func (s *serviceEdit) editsOnlyNetwork() bool {
-	isOtherFile := func(it journal.Item) bool { return it.Name != s.network }
+	isOtherFile := func(it journal.Item) bool { return it.Name != s.network && s.kindName != edit.CNI }
 	return s.isRuntime() && s.network != "" && !slices.ContainsFunc(s.Entry.Items, isOtherFile)
 }
 

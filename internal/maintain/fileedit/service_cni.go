@@ -3,7 +3,9 @@ package fileedit
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
@@ -30,6 +32,11 @@ func (s *serviceEdit) planLeftover(f *edit.File) error {
 	switch found := machine.UnusableCNI(machine.Config{Root: string(s.node.root)}); {
 	case found == nil || found.Path != file:
 		return usererr.Hint(fmt.Errorf("%s is not an unusable CNI configuration that the runtime loads", file), hint)
+	case found.Renamed != "":
+		if err := s.addOriginalOf(found.Renamed); err != nil {
+			return err
+		}
+		s.notes = append(s.notes, fmt.Sprintf("%s %s; new pods then use a copy of %s", file, found.Flaw, found.Renamed))
 	case found.Hides == "":
 		return usererr.Hint(fmt.Errorf("without %s, the node would have no usable CNI configuration", file), hint)
 	default:
@@ -45,6 +52,20 @@ func (s *serviceEdit) planLeftover(f *edit.File) error {
 	}
 	_, err = s.readService()
 	return err
+}
+
+// addOriginalOf plans to copy a file to the name that it had before a plugin appended an extension.
+func (s *serviceEdit) addOriginalOf(renamed string) error {
+	original := strings.TrimSuffix(renamed, path.Ext(renamed))
+	if _, err := s.node.stat(original); err == nil {
+		return fmt.Errorf("%s cannot get its name back, because %s exists", renamed, original)
+	}
+	text, err := s.node.read(renamed)
+	if err != nil {
+		return err
+	}
+	s.newFileMode = 0o600 // it can hold credentials
+	return s.add(original, nil, text)
 }
 
 // runtimeUnit returns the service of the running container runtime, or else that of containerd.

@@ -36,6 +36,9 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
 		return outcome.Outcome{}, err
 	}
+	if err := l.checkRecipeHosts(ctx, record); err != nil {
+		return outcome.Outcome{}, err
+	}
 	runner := l.newRunner()
 	if confirmed, err := l.confirm(ctx, runner, record, preparations(p)); !confirmed {
 		return outcome.Outcome{}, err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -42,6 +43,8 @@ type Action struct {
 	systemctl Systemctl
 	unit      string
 	change    edit.Change
+	// timers are stopped with the service. The preview finds them.
+	timers []string
 }
 
 // Plan checks an edit of the kind [edit.Unit].
@@ -77,7 +80,7 @@ func (p properties) names() []string {
 var stoppedWith = []string{"RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo"}
 
 func (a *Action) show(ctx context.Context, unit string) (properties, error) {
-	names := "Id,LoadState,ActiveState,ExecStart,TriggeredBy,CPUQuotaPerSecUSec," + strings.Join(stoppedWith, ",")
+	names := "Id,LoadState,ActiveState,ExecStart,TriggeredBy,CPUQuotaPerSecUSec,TimersMonotonic,TimersCalendar," + strings.Join(stoppedWith, ",")
 	out, err := a.systemctl(ctx, "show", "--property="+names, "--", unit)
 	found := properties{}
 	for line := range strings.Lines(out) {
@@ -120,15 +123,22 @@ func (a *Action) previewLimit(service properties) ([]string, error) {
 }
 
 func (a *Action) previewStop(ctx context.Context, service properties) ([]string, error) {
-	if !service.runs() {
+	otherTriggers, err := a.findTimers(ctx, service)
+	if err != nil {
+		return nil, err
+	}
+	if !service.runs() && len(a.timers) == 0 {
 		return nil, fmt.Errorf("%s does not run: %w", a.unit, txn.ErrNoChange)
 	}
 	if err := a.checkMayStop(ctx, service); err != nil {
 		return nil, usererr.Hint(err, "if that is safe, run systemctl stop "+a.unit+" on the node")
 	}
 	lines := []string{"stop " + a.unit + "; it may lose the work that it has not finished"}
-	if triggers := service["TriggeredBy"]; triggers != "" {
-		lines = append(lines, "WARNING: "+triggers+" will start it again")
+	for _, timer := range a.timers {
+		lines = append(lines, "WARNING: also stop "+timer+", which would start it again within the hour; it stays off until you start it, or until the next boot")
+	}
+	for _, trigger := range otherTriggers {
+		lines = append(lines, "WARNING: "+trigger+" will start it again")
 	}
 	return append(lines, a.wayBack()), nil
 }
@@ -140,7 +150,7 @@ func (a *Action) checkMayStop(ctx context.Context, service properties) error {
 			switch {
 			case err != nil:
 				return err
-			case !dependent.runs():
+			case !dependent.runs(), slices.Contains(a.timers, name):
 				continue
 			case strings.HasSuffix(name, ".timer"):
 				return fmt.Errorf("systemd would also stop %s, so %s would never run again", name, a.unit)
@@ -158,7 +168,7 @@ func (a *Action) Do(ctx context.Context) (string, error) {
 		_, err := a.systemctl(ctx, "set-property", "--runtime", "--", a.unit, "CPUQuota="+a.change.Name)
 		return a.unit + " is limited to " + a.change.Name + " of a core; " + a.wayBack(), err
 	}
-	if _, err := a.systemctl(ctx, "stop", "--", a.unit); err != nil {
+	if _, err := a.systemctl(ctx, slices.Concat([]string{"stop", "--"}, a.timers, []string{a.unit})...); err != nil {
 		return "", txn.Failed(err)
 	}
 	return a.unit + " is stopped; " + a.wayBack(), nil
@@ -169,5 +179,5 @@ func (a *Action) wayBack() string {
 	if a.change.Op == edit.LimitCPU {
 		return "to lift the limit, run on the node: systemctl set-property --runtime " + a.unit + " CPUQuota="
 	}
-	return "to start it again, run on the node: systemctl start " + a.unit
+	return "to start it again, run on the node: systemctl start " + strings.Join(append([]string{a.unit}, a.timers...), " ")
 }

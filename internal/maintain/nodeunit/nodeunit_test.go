@@ -43,6 +43,11 @@ func TestActions(t *testing.T) {
 		"export.service":  active + "RequiredBy=export.timer\nCPUQuotaPerSecUSec=100ms\n",
 		"haproxy.service": active + unlimited,
 		"export.timer":    active,
+		"backup.timer":    active + "TimersCalendar={ OnCalendar=*-*-* *:15:00 ; next_elapse=(null) }\nTimersMonotonic={ OnUnitActiveUSec=1h 30min ; next_elapse=0 }\n",
+		"sync.service":    "ActiveState=inactive\nTriggeredBy=sync.timer\nRequiredBy=sync.timer\n",
+		"sync.timer":      active + "TimersMonotonic={ OnUnitInactiveUSec=1min 30s ; next_elapse=0 }\n",
+		"scan.service":    active + "TriggeredBy=scan.timer\n",
+		"scan.timer":      active + "TimersCalendar={ OnCalendar=*-*-* *:00/5:00 ; next_elapse=(null) }\n",
 	}
 	for _, tt := range []struct {
 		unit   string
@@ -53,6 +58,8 @@ func TestActions(t *testing.T) {
 		{"backup.service", stop, "backup.timer will start it again", "stop -- backup.service"},
 		{"backup.service", limit, "to lift the limit", "set-property --runtime -- backup.service CPUQuota=20%"},
 		{"backup.service", edit.Change{Op: edit.LimitCPU, Name: "1%"}, "at least 10%", ""},
+		{"sync.service", stop, "systemctl start sync.service sync.timer", "stop -- sync.timer sync.service"},
+		{"scan.service", stop, "also stop scan.timer", "stop -- scan.timer scan.service"},
 		{"idle.service", stop, "does not run", ""},
 		{"missing.service", stop, "has no service", ""},
 		{"tunnel.service", stop, "would stop kubelet.service", ""},

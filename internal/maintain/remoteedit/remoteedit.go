@@ -4,6 +4,7 @@ package remoteedit
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -45,6 +47,10 @@ const (
 	question = "? "
 	// verified is a whole line. A node with an older ktriage, which only checks liveness, never sends it.
 	verified = "! verified"
+	// outage is a whole line. It says that what the node edits did not work before the edit.
+	outage = "! outage"
+	// steps precedes the number of steps that a recipe has planned.
+	steps = "! steps "
 )
 
 type tagged struct {
@@ -86,6 +92,12 @@ func (n *NearEnd) Confirm(ctx context.Context) bool {
 // Verified says that the node has no unverified change, which lets the rollout go on.
 func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
 
+// Outage says that what the node edits did not work before the edit.
+func (n *NearEnd) Outage() { fmt.Fprintln(n.out, outage) }
+
+// Steps says how many steps a recipe has planned.
+func (n *NearEnd) Steps(count int) { fmt.Fprintf(n.out, "%s%d\n", steps, count) }
+
 // Serve makes a console the far end's. The context ends with its standard input.
 func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -125,31 +137,57 @@ type Command struct {
 	Name string   // such as "fix manifest"
 	Args []string // sudo logs these
 	Edit []string // the arguments that describe the edit, which go on standard input
+	// Hint says how to go on after a failure, if the command makes no edit that ktriage fix undo lists.
+	Hint string
 
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
 	OnUnverified func()
+	// OnOutage, if set, is called after a success if what was edited had worked on none of the nodes.
+	OnOutage func()
+	// OnSteps, if set, gets the number of steps of a recipe before its question.
+	OnSteps func(count int)
+}
+
+// signals are what a node has said about its edit.
+type signals struct {
+	isVerified, wasDown bool
+	onSteps             func(count int)
+}
+
+// isDownOn makes a silent dry run, to find out whether what the command edits is broken on a host too.
+func (command Command) isDownOn(ctx context.Context, client sshnode.Client, host string) bool {
+	client.Args = append(slices.Clone(command.Args), "--dry-run", "--"+PeerFlag+"="+host)
+	silent := console.Console{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
+	var said signals
+	exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
+		return relay(ctx, silent, host, stdin, stdout, &said)
+	})
+	return gap == nil && exit.Code == 0 && said.wasDown
 }
 
 // Run runs a command on each host in turn, and stops at the first that fails.
+// After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
 	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
 	var done, skipped, unverified []string
+	wereAllDown := true
 	for i, host := range hosts {
 		fmt.Fprintln(c.Stdout, HostHeading+host)
 		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
-		started, isVerified := false, false
+		started := false
+		said := signals{onSteps: command.OnSteps}
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
-			return relay(ctx, c, host, stdin, stdout, func() { isVerified = true })
+			return relay(ctx, c, host, stdin, stdout, &said)
 		})
 		var err error
 		touched := true
 		switch {
 		case gap != nil && started && gap.Reason != collectors.Forbidden:
 			err = usererr.Hint(fmt.Errorf("the outcome on %s is not known: %w", host, gap),
-				"a node that loses the connection restores by itself; check with ktriage fix undo --list --ssh="+host)
+				cmp.Or(command.Hint, "a node that loses the connection restores by itself; check with ktriage fix undo --list --ssh="+host))
 		case gap != nil:
 			err, touched = usererr.Hint(fmt.Errorf("%s: %w", host, gap), gap.Remedy), false
 		case exit.Code == 0 || exit.Code == ExitNothing:
@@ -159,14 +197,15 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 				c.Note("%s: skipped", host)
 				skipped = append(skipped, host)
 			}
-			if isVerified || readOnly {
+			wereAllDown = wereAllDown && said.wasDown
+			if said.isVerified || readOnly {
 				continue
 			}
 			unverified = append(unverified, host)
 			if command.OnUnverified != nil {
 				command.OnUnverified()
 			}
-			if rest := hosts[i+1:]; len(rest) == 0 || policy.allows(ctx, c, host, rest[0]) {
+			if rest := hosts[i+1:]; len(rest) == 0 || (said.wasDown && command.isDownOn(ctx, client, rest[0])) || policy.allows(ctx, c, host, rest[0]) {
 				continue
 			}
 			err = usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
@@ -175,7 +214,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 			err, touched = fmt.Errorf("nothing was changed on %s", host), false
 		default:
 			err = usererr.Hint(fmt.Errorf("failed on %s (exit code %d)%s", host, exit.Code, strings.TrimRight("\n"+exit.Stderr, "\n")),
-				"ktriage fix undo --list --ssh="+host+" shows the state of its edits")
+				cmp.Or(command.Hint, "ktriage fix undo --list --ssh="+host+" shows the state of its edits"))
 		}
 		if readOnly {
 			done, touched = nil, false
@@ -188,6 +227,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	}
 	if len(done) == 0 {
 		return fmt.Errorf("%w on %s", ErrNothingToDo, strings.Join(hosts, ", "))
+	}
+	if wereAllDown && command.OnOutage != nil {
+		command.OnOutage()
 	}
 	if len(hosts) > 1 && !readOnly {
 		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))
@@ -203,7 +245,7 @@ func list(label string, hosts []string) string {
 }
 
 // relay shows what the node says, and asks its question. When the operator is gone, it makes the node restore.
-func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, onVerified func()) error {
+func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, said *signals) error {
 	lines := bufio.NewScanner(stdout)
 	lines.Buffer(nil, 16<<20)
 	var mask secretfree.DiffMask // a node with an older ktriage has none
@@ -215,7 +257,13 @@ func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCl
 		case line == question:
 			stdin.Close()
 		case line == verified:
-			onVerified()
+			said.isVerified = true
+		case line == outage:
+			said.wasDown = true
+		case strings.HasPrefix(line, steps):
+			if count, err := strconv.Atoi(line[len(steps):]); err == nil && said.onSteps != nil {
+				said.onSteps(count)
+			}
 		case strings.HasPrefix(line, note):
 			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
 		default:

@@ -27,6 +27,8 @@ type Call struct {
 	OnRecipeSteps func(count int)
 	// OnUnverified is called for each edit that is kept without being verified.
 	OnUnverified func()
+	// OnOutage is called if what the command edits did not work before it, on any of its nodes.
+	OnOutage func()
 }
 
 // A Result is how a command has ended.

@@ -105,6 +105,8 @@ type Step struct {
 	RecipePlan string `json:"recipePlan,omitempty"`
 	// Unverified says that the edit was kept, although not all that it can break was seen to work.
 	Unverified bool `json:"unverified,omitempty"`
+	// WasDown says that what the step edited did not work before it, and that the edit lost nothing.
+	WasDown bool `json:"wasDown,omitempty"`
 }
 
 // StepsOf returns the steps of a repair's plan. connection is the one with which the report was made.
@@ -137,7 +139,7 @@ func (s Step) needsUndo() bool {
 }
 
 // withoutUndo are the commands of ktriage fix that leave nothing for an undo once they have ended.
-var withoutUndo = []string{string(edit.RestartComponent), string(edit.Unit), "finalizers"}
+var withoutUndo = []string{string(edit.RestartComponent), string(edit.Unit), "finalizers", edit.HelmHistoryCommand}
 
 // judge decides about a command that has found its subject missing or partly changed. That is expected after an earlier
 // attempt, and of an object that is to be deleted. Otherwise the plan no longer fits the cluster.

@@ -92,7 +92,16 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 	if err := r.CheckCluster(record); err != nil {
 		return err
 	}
-	return r.mayFollowUnverified(ctx, record, i, func(n int) bool { return n < i && record.Steps[n].Unverified })
+	return r.mayFollowUnverified(ctx, record, i, func(n int) bool {
+		earlier := record.Steps[n]
+		return n < i && earlier.Unverified && !(earlier.WasDown && r.isDown(ctx, record.Steps[i]))
+	})
+}
+
+// isDown reports whether a step edits only what does not work. It then has no working replica to break.
+func (r *Runner) isDown(ctx context.Context, step Step) (isDown bool) {
+	_, _, err := r.run(ctx, Call{Args: step.Command().With("--dry-run"), OnOutage: func() { isDown = true }})
+	return isDown && err == nil
 }
 
 // mayFollowUnverified asks before a step changes other nodes than one whose change was not verified.
@@ -100,7 +109,7 @@ func (r *Runner) mayFollowUnverified(ctx context.Context, record *Record, i int,
 	nodes := record.Steps[i].Remedy.Nodes
 	for n, other := range record.Steps {
 		isElsewhere := len(nodes) > 0 && len(other.Remedy.Nodes) > 0 && !slices.Equal(nodes, other.Remedy.Nodes)
-		if !isUnverified(n) || !isElsewhere {
+		if !isElsewhere || !isUnverified(n) {
 			continue
 		}
 		question := fmt.Sprintf("step %d is not verified; go on to %s all the same?", n+1, strings.Join(nodes, ", "))
@@ -128,6 +137,8 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 	}
 	call := Call{Args: step.Command(), IsUnseen: r.unseen[i]}
 	call.OnUnverified = func() { step.Unverified = true }
+	step.WasDown = false
+	call.OnOutage = func() { step.WasDown = true }
 	call.OnRecipeSteps = func(count int) { r.hasGrown = !call.IsUnseen && count > r.recipeSteps[i] }
 	call.OnRecipePlan = func(file string) error {
 		step.RecipePlan = file

@@ -30,7 +30,7 @@ func Diff(oldName string, before []byte, newName string, after []byte) string {
 	return b.String()
 }
 
-const secretName = `[\w.-]*(?:token|password|passwd|secret|credentials?|-data|[_-]key|apikey)`
+const secretName = `[\w.-]*(?:token|password|passwd|secret|credentials?|-data|[_-]key|apikey|keydata)`
 
 var (
 	secretField = lazyregexp.New(`(?i)((?:^|[\s{,])["']?` + secretName + `["']?\s*:\s*)("[^"]*"|'[^']*'|[^\s,{}\[/][^\s,{}]*)`) // not a path

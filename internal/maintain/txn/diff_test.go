@@ -8,7 +8,7 @@ import (
 )
 
 func TestDiffIsSafeToPrint(t *testing.T) {
-	const before = "env:\n- name: DB_PASSWORD\n  value: s3cret\nclient-key-data: s3cret\nv: 1\ntoken: s3cret\nargs: [--password=s3cret99]\nclient-key: /pki/a.key\n"
+	const before = "env:\n- name: DB_PASSWORD\n  value: s3cret\nclient-key-data: s3cret\nkeyData: s3cret\nv: 1\ntoken: s3cret\nargs: [--password=s3cret99]\nclient-key: /pki/a.key\n"
 	after := strings.NewReplacer("v: 1", "\tv: \x1b[2J", "token: s3cret", "token: s3cret2").Replace(before)
 	got := Diff("a", []byte(before), "a", []byte(after))
 	for _, want := range []string{"-v: 1\n", `+\tv: \u001b[2J` + "\n", "-token: [redacted]\n", "+token: [redacted]\n", " client-key: /pki/a.key\n"} {

@@ -139,6 +139,9 @@ type Runner struct {
 	UndoFlags string
 	// OnVerified, if set, is called when an edit or undo has been verified, and OnUnverified when it is kept without that.
 	OnVerified, OnUnverified func()
+	// OnOutage, if set, is called after the dry run or the end of an edit of something that did not work before it.
+	// It is not called if the edit has lost anything.
+	OnOutage func()
 	// ObeysHold makes Undo refuse what the edit's own rollback would leave to the operator. A plan that resumes sets it.
 	ObeysHold bool
 	// ID, if set, is that of the next edit. A plan chooses it beforehand, so that it finds the edit after a crash.
@@ -210,9 +213,21 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if unverified != nil {
 		outcome = "applied"
 	}
+	if lost == "" {
+		r.noteOutage(t)
+	}
 	r.printOutcome(e, t, outcome, unverified, lost)
 	r.printUndo(ctx, e, t)
 	return nil
+}
+
+// An Outage is a [Target] that knows whether it worked before the edit.
+type Outage interface{ WasDown() bool }
+
+func (r Runner) noteOutage(t Target) {
+	if outage, ok := t.(Outage); ok && r.OnOutage != nil && outage.WasDown() {
+		r.OnOutage()
+	}
 }
 
 // UndoLead begins the line that has the undo command of a reversible edit.
@@ -289,6 +304,9 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	}
 	if p.Diff == "" && !p.Changes && d == Forward {
 		return nil, fmt.Errorf("%s: %w", e.Target, ErrNoChange)
+	}
+	if r.DryRun && d == Forward {
+		r.noteOutage(t)
 	}
 	text := p.Diff
 	for _, n := range p.Notes {

@@ -190,3 +190,19 @@ func TestOfScheduling(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestALinkToTheSlowLeaderDoesNotRuleOutASuccessor(t *testing.T) {
+	fast := [3]float64{0.001, 0.001, 0.001}
+	for name, tt := range map[string]struct {
+		etcd Etcd
+		want bool
+	}{
+		"the leader loses packets": {three(fast, [3]float64{0.08, 0.22, 0.001}), true},
+		"the successor is remote":  {three(fast, [3]float64{0.001, 0.2, 0.2}), false},
+		"its disk is slow too":     {three([3]float64{1, 0.001, 0.8}, fast), false},
+	} {
+		if got := tt.etcd.Relieves("c", "a"); got != tt.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}

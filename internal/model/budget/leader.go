@@ -64,6 +64,14 @@ func (e Etcd) LeadsSlowly(name string, leaving ...string) bool {
 	return m != nil && latestMean(m.Fsync) > 0 && delay >= slowLeaderDelay && slices.ContainsFunc(e.Members, isFaster)
 }
 
+// Relieves reports whether a member would lead faster than the leader, and is slow at most through its link to that one.
+// Such a link does not tell two followers apart: if it loses packets, each sample of its RTT is different.
+func (e Etcd) Relieves(name, leader string) bool {
+	others := e
+	others.Members = slices.DeleteFunc(slices.Clone(e.Members), func(m Member) bool { return m.Name == leader })
+	return e.LeaderDelay(name) < e.LeaderDelay(leader) && others.LeaderDelay(name) < slowLeaderDelay
+}
+
 // latestMean is that of the window or, if nothing was written in it, that since the member started.
 func latestMean(l metrics.Latency) float64 {
 	return cmp.Or(l.Window.Mean(), l.Lifetime.Mean())

@@ -18,6 +18,9 @@ import (
 // OfProblem states one problem of a report.
 func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 	cause, effects := p.Root().Headline(), consequences(r, p)
+	if p.CauseEnded {
+		cause = p.Headline()
+	}
 	s := Statement{p.Status, layout.Capitalize(cause), Rows{}}
 	switch {
 	case len(effects) > 0:

@@ -185,7 +185,12 @@ func IsAftermath(p report.Problem) bool {
 // For example, the restarts of a crash loop stay in a report for a while, and so do the errors of the clients.
 func (b Baseline) precedesRepair(p report.Problem, after *report.Report) bool {
 	isEarlier := func(t time.Time) bool { return !t.IsZero() && t.Before(b.Repaired) }
-	if p.Status != checks.Warning || p.State != condition.PhaseRecurring || !isEarlier(p.LastSeen) {
+	last := p.LastSeen
+	isClient := p.ID != b.ID && !overlap(causesOf(p), b.Causes) && !p.Target.Is(b.root().Target)
+	if n := len(p.Periods); n > 0 && p.Condition == condition.ProcessRestarting && isClient {
+		last = p.Periods[n-1].From // the exit; a client of what was repaired starts only afterwards
+	}
+	if p.Status != checks.Warning || p.State != condition.PhaseRecurring || !isEarlier(last) {
 		return false
 	}
 	if interval := intervalOf(p); interval > 0 && after.StartedAt.Sub(p.LastSeen) < missedEpisodes*interval {

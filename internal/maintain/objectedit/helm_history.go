@@ -1,0 +1,144 @@
+package objectedit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	writer "github.com/ktriage/ktriage/remediate/live"
+)
+
+// asMetadataList keeps the data of Secrets on the server.
+const asMetadataList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+
+// A HelmPruning deletes old revisions of Helm releases. It only deletes, so it works during etcd's NOSPACE alarm.
+type HelmPruning struct {
+	*Cluster
+	resource string
+	kept     int
+	// obsolete has the revisions to delete by NAMESPACE/RELEASE, the oldest first.
+	obsolete map[string][]helmRevision
+}
+
+// A helmRevision has the name and labels of Helm's storage drivers (helm, pkg/storage/driver).
+type helmRevision struct {
+	metav1.ObjectMeta `json:"metadata"`
+}
+
+// version returns 0 for an object that is not named as Helm would name it, such as a copy.
+func (r helmRevision) version() int {
+	version, _ := strconv.Atoi(r.Labels["version"])
+	if r.Name != fmt.Sprintf("sh.helm.release.v1.%s.v%d", r.Labels["name"], version) {
+		return 0
+	}
+	return version
+}
+
+func (r helmRevision) isSuperseded() bool { return r.Labels["status"] == "superseded" }
+
+// PlanHelmPruning finds what the releases have besides their newest revisions.
+func (c *Cluster) PlanHelmPruning(ctx context.Context, history *edit.HelmHistory, kept int) (*HelmPruning, error) {
+	p := &HelmPruning{Cluster: c, resource: "secrets", kept: kept, obsolete: map[string][]helmRevision{}}
+	if history.InConfigMaps {
+		p.resource = "configmaps"
+	}
+	releases, err := p.list(ctx, history)
+	if err != nil {
+		return nil, fmt.Errorf("list Helm's %s: %w", p.resource, err)
+	}
+	for release, revisions := range releases {
+		if obsolete := obsoleteRevisions(revisions, kept); len(obsolete) > 0 {
+			p.obsolete[release] = obsolete
+		}
+	}
+	if len(p.obsolete) == 0 {
+		return nil, fmt.Errorf("found %s, and no old revision to delete: %w", checks.Count(len(releases), "Helm release"), txn.ErrNoChange)
+	}
+	return p, nil
+}
+
+func (p *HelmPruning) collection(namespace string) string {
+	if namespace == "" {
+		return "/api/v1/" + p.resource
+	}
+	return path.Join("/api/v1/namespaces", url.PathEscape(namespace), p.resource)
+}
+
+// list reads small pages, because the API server loads each revision whole.
+func (p *HelmPruning) list(ctx context.Context, history *edit.HelmHistory) (map[string][]helmRevision, error) {
+	releases := map[string][]helmRevision{}
+	query := url.Values{"labelSelector": {"owner=helm"}, "limit": {"20"}}
+	for {
+		var page struct {
+			Metadata metav1.ListMeta
+			Items    []helmRevision
+		}
+		if err := p.kube.Request(ctx, http.MethodGet, p.collection(history.Namespace)+"?"+query.Encode(), "", asMetadataList, nil, &page); err != nil {
+			return nil, err
+		}
+		for _, r := range page.Items {
+			if name := r.Labels["name"]; r.version() > 0 && name == cmp.Or(history.Release, name) {
+				releases[r.Namespace+"/"+name] = append(releases[r.Namespace+"/"+name], r)
+			}
+		}
+		if page.Metadata.Continue == "" {
+			return releases, nil
+		}
+		query.Set("continue", page.Metadata.Continue)
+	}
+}
+
+// obsoleteRevisions returns the superseded and failed revisions of one release, apart from the newest few. The last
+// superseded one always stays, because after many failed upgrades it may be the only one that is known to have worked.
+func obsoleteRevisions(revisions []helmRevision, kept int) (obsolete []helmRevision) {
+	slices.SortFunc(revisions, func(a, b helmRevision) int { return cmp.Compare(b.version(), a.version()) })
+	lastGood := slices.IndexFunc(revisions, helmRevision.isSuperseded)
+	for i, r := range slices.Backward(revisions) {
+		isHistory := r.isSuperseded() || r.Labels["status"] == "failed"
+		if isHistory && i >= kept && i != lastGood && len(r.Finalizers) == 0 {
+			obsolete = append(obsolete, r)
+		}
+	}
+	return obsolete
+}
+
+// Preview implements [txn.Action].
+func (p *HelmPruning) Preview(ctx context.Context) (lines []string, _ error) {
+	for _, release := range slices.Sorted(maps.Keys(p.obsolete)) {
+		all := p.obsolete[release]
+		lines = append(lines, fmt.Sprintf("delete %s of %s, between %d and %d", checks.Count(len(all), "revision"), release, all[0].version(), all[len(all)-1].version()))
+	}
+	return append(lines,
+		fmt.Sprintf("each release keeps its newest %s, the deployed one and the last superseded one", checks.Count(p.kept, "revision")),
+		"WARNING: this cannot be undone, and Helm cannot roll back to a deleted revision",
+	), p.checkHalt(ctx)
+}
+
+// Do implements [txn.Action]. It skips a revision that has changed since the plan.
+func (p *HelmPruning) Do(ctx context.Context) (string, error) {
+	deleted := 0
+	for _, release := range slices.Sorted(maps.Keys(p.obsolete)) {
+		for _, r := range p.obsolete[release] {
+			options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &r.UID, ResourceVersion: &r.ResourceVersion}}
+			_, err := p.send(ctx, http.MethodDelete, path.Join(p.collection(r.Namespace), r.Name), options)
+			switch code := writer.StatusCode(err); {
+			case err == nil:
+				deleted++
+			case code != http.StatusNotFound && code != http.StatusConflict:
+				return "", txn.Failed(fmt.Errorf("delete %s/%s, after %s: %w", r.Namespace, r.Name, checks.Count(deleted, "other revision"), err))
+			}
+		}
+	}
+	return "deleted " + checks.Count(deleted, "revision") + "; etcd shrinks after a compaction and a defragmentation", nil
+}
