@@ -31,6 +31,8 @@ type Remedy struct {
 
 	// Action, if set, is a pointer to a ktriage command as data. It takes the place of Command.
 	Action Action
+	// Equivalent, if set, is a ktriage command that does what Command does, with guards. A report prints it where it can run.
+	Equivalent Action
 	// Where is the kind of machine that it runs on. The title does not repeat it.
 	Where effect.Place
 	// If and Unless are conditions that only the operator can decide, as clauses without the conjunction.

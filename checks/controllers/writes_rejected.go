@@ -82,7 +82,10 @@ func writesRejected(p *checks.Pass) {
 func retries(p *checks.Pass, w controllers.RejectedWrite, now time.Time) timeline.History {
 	h := timeline.History{Episodes: []timeline.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
 	if w.Name != "" && deleted(p, w) {
-		h.Repair = "that " + string(w.By) + " no longer exists"
+		h.Repair = "that webhook no longer exists"
+		if w.By == controllers.ByPolicy {
+			h.Repair = "that policy no longer exists"
+		}
 	}
 	return h
 }
@@ -96,7 +99,7 @@ func deleted(p *checks.Pass, w controllers.RejectedWrite) bool {
 	case controllers.ByPolicy:
 		all, gap := checks.One(p, webhooks.Policies)
 		return gap == nil && !apiserver.IsStaticPolicy(w.Name) && !slices.ContainsFunc(all, func(x webhooks.Policy) bool { return x.Name == w.Name })
-	case controllers.ByWebhook:
+	case controllers.ByWebhook, controllers.ByWebhookCall:
 		all, gap := checks.One(p, webhooks.Configured)
 		return gap == nil && !loadsFiles(p) && !slices.ContainsFunc(all, func(x webhooks.Hook) bool { return x.Name == w.Name })
 	}

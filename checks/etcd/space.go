@@ -154,6 +154,9 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 			continue
 		}
 		v := findings[i].Revise()
+		if ago, isKnown := d.lastHadRoom(); isKnown {
+			v.Measure(setup.HadRoom, ago.Seconds())
+		}
 		// A small database says nothing about what will fill it, or what raised the alarm.
 		if f.Observation.Kind != condition.DBLarge && float64(d.Size) < worthwhile*float64(d.Quota) {
 			continue
@@ -164,9 +167,6 @@ func ExplainSpace(findings []checks.Finding, snap *collectors.Snapshot, c load.C
 		}
 		if d.holder() != freePages || f.Observation.Kind == condition.NoSpaceAlarm { // each member gives its own free pages
 			d.addNotes(v)
-		}
-		if ago, isKnown := d.lastHadRoom(); isKnown {
-			v.Measure(setup.HadRoom, ago.Seconds())
 		}
 		v.Remedies, v.OwnRemediesOnly = d.remedies(), true
 	}

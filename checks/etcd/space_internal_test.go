@@ -44,7 +44,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		raise  = "ktriage fix manifest etcd --set-flag quota-backend-bytes=2097152000"
 		disarm = "ktriage fix etcd-disarm"
 		stop   = "ktriage fix object deployment/scaler -n ops --set spec.replicas=0"
-		prune  = "kubectl -n shop get secrets -l owner=helm,status=superseded,name=web --chunk-size=20 -o name | xargs -r kubectl -n shop delete"
+		prune  = "ktriage fix helm-history web -n shop"
 	)
 	flood := func(change func(*filling)) filling {
 		d := with(db(890, named("events", "ci", "a.", 9000, 870)), alarm)
@@ -65,10 +65,9 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"one release": {db(840, helm("shop", "web", 800, 820)),
 			"800 secrets hold 820 MiB (91% of the database), all of them revisions of Helm release shop/web", []string{prune, shrink, raise}},
 		"the releases of a namespace": {db(840, helm("shop", "a", 400, 410), helm("shop", "b", 400, 410)), "the Helm releases in namespace shop",
-			[]string{strings.Replace(prune, ",name=web", "", 1), shrink, raise}},
+			[]string{strings.Replace(prune, " web", "", 1), shrink, raise}},
 		"releases everywhere": {db(840, helm("a", "a", 400, 410), helm("b", "b", 400, 410)), "in all namespaces", []string{
-			`kubectl get secrets -l owner=helm,status=superseded --chunk-size=20 -A --no-headers | awk '{print "-n", $1, $2}' | ` +
-				"xargs -r -L1 kubectl delete secrets", shrink, raise}},
+			"ktriage fix helm-history --all-namespaces", shrink, raise}},
 		"a release without history": {db(840, helm("shop", "web", 1, 820)), "1 named shop/sh.helm.release.v1.web.*",
 			[]string{raise, listed("namespaces/shop/"), shrink}},
 		"other Secrets are larger": {db(840, named("secrets", "ci", "cache-", 700, 720), helm("shop", "web", 900, 100)), "700 named ci/cache-*",
@@ -136,4 +135,17 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 
 func listed(scope string) string {
 	return "kubectl get --raw '/api/v1/" + scope + `secrets?limit=50' | jq -r '.items[].metadata | "\(.namespace) \(.name)"'`
+}
+
+func TestAQuotaHadRoomIfTheDatabaseGrewIntoIt(t *testing.T) {
+	for _, tt := range []struct {
+		quota, size int64 // in MiB
+		want        bool
+	}{{128, 129, true}, {128, 400, false}, {8, 9, false}} {
+		var d filling
+		d.Quota, d.Size, d.InUse = tt.quota<<20, tt.size<<20, tt.size<<20
+		if _, got := d.lastHadRoom(); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
+		}
+	}
 }

@@ -216,10 +216,10 @@ func (d filling) endHistory() []checks.Remedy {
 	}}
 }
 
-// deletion returns a command only for objects whose loss is known: superseded Helm revisions, and Events.
+// deletion returns a command only for objects whose loss is known: old Helm revisions, and Events.
 func (d filling) deletion() checks.Remedy {
 	top := d.Resources[0]
-	if h, ok := d.helm(); ok && culprit.Plain(h.resource, "x"+h.namespace, "x"+h.release) {
+	if h, ok := d.helm(); ok && h.obsolete() > 0 && culprit.Plain(h.resource, "x"+h.namespace, "x"+h.release) {
 		return h.prune()
 	}
 	namespace, _ := d.fullestNamespace()
@@ -259,26 +259,19 @@ func (d filling) deletion() checks.Remedy {
 	return r
 }
 
-// prune selects by the labels of Helm's storage drivers (helm, pkg/storage/driver). It lists
-// in small pages, because kubectl delete with a selector reads all objects in one request.
 func (h helmHistory) prune() checks.Remedy {
-	selector := "owner=helm,status=superseded"
-	if h.release != "" {
-		selector += ",name=" + h.release
-	}
-	list := "get " + h.resource + " -l " + selector + " --chunk-size=20"
-	command := "kubectl " + list + ` -A --no-headers | awk '{print "-n", $1, $2}' | xargs -r -L1 kubectl delete ` + h.resource
-	if h.namespace != "" {
-		command = fmt.Sprintf("kubectl -n %s %s -o name | xargs -r kubectl -n %[1]s delete", h.namespace, list)
-	}
 	frees := ""
 	if h.bytes > 0 && !h.partial {
-		frees = " to free up to " + checks.Bytes(h.bytes/h.revisions*(h.revisions-h.releases))
+		frees = " to free up to " + checks.Bytes(h.bytes/h.revisions*h.obsolete())
 	}
 	return checks.Remedy{
-		Title: fmt.Sprintf("delete the superseded revisions of %s%s; use helm upgrade --history-max from now on; "+
-			"the deployed revision and the workloads stay", h.scope(), frees),
-		Unless: "a release is failed or pending", Cost: effect.Cost{GivesUp: "the ability to roll back to those revisions with Helm"},
-		Command: command, Risk: checks.Dangerous, Effect: effect.DeleteObjects,
+		Title: fmt.Sprintf("delete the old revisions of %s%s; use helm upgrade --history-max from now on; "+
+			"the newest %d revisions, the deployed one and the workloads stay", h.scope(), frees, edit.KeptRevisions),
+		Action: &edit.HelmHistory{Namespace: h.namespace, Release: h.release, InConfigMaps: h.resource == "configmaps"},
+		Cost:   effect.Cost{GivesUp: "the ability to roll back to those revisions with Helm"},
+		Risk:   checks.Dangerous, Effect: effect.DeleteObjects,
 	}
 }
+
+// obsolete estimates how many revisions ktriage fix helm-history deletes.
+func (h helmHistory) obsolete() int64 { return h.revisions - edit.KeptRevisions*h.releases }

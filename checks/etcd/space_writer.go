@@ -29,19 +29,23 @@ func (d filling) writingTime() time.Duration {
 }
 
 // leastSensibleQuota leaves room for the history that an idle cluster writes between two compactions (heuristic).
-const leastSensibleQuota = 128 << 20
+const leastSensibleQuota = 32 << 20
 
-// lastHadRoom returns how long ago the cluster's objects took at most half of the quota.
+// overshoot is by how many bytes a database can pass its quota before the alarm stops it (heuristic).
+const overshoot = 8 << 20
+
+// lastHadRoom returns how long ago the quota was still large enough. A database that has stopped at its quota has grown
+// into it, whereas one that is far larger had that size before the quota was set.
 func (d filling) lastHadRoom() (ago time.Duration, isKnown bool) {
 	switch {
 	case d.Quota < leastSensibleQuota:
 		return 0, false
 	case d.kept() <= d.Quota/2:
 		return 0, true
-	case d.writingTime() > 0:
-		return d.writingTime(), d.kept()-d.Resources[0].Bytes <= d.Quota/2
+	case d.writingTime() > 0 && len(d.Resources) > 0 && d.kept()-d.Resources[0].Bytes <= d.Quota/2:
+		return d.writingTime(), true
 	}
-	return 0, false
+	return 0, d.Size >= d.Quota-overshoot && d.Size <= d.Quota+overshoot
 }
 
 // describeWriter says who has created the objects of the largest resource, and how fast. It may be empty.

@@ -147,6 +147,9 @@ func reportDown(p *checks.Pass, n host.Node, x program.Program) {
 	if last.Ending == program.Stopped {
 		why, ended = unitReason(x.Unit, x.UnitRun()), false
 	}
+	if x.Role == host.Etcd && !why.IsSpecific() && reportDamage(p, n) {
+		return
+	}
 	v := why.Describe(p.Critical(roleTarget(p, x.Role), "not running"))
 	switch supervises := x.Supervisor == host.AsUnit && !x.Role.Whole(); {
 	case supervises && len(n.Of(host.APIServer)) > 0:

@@ -3,6 +3,7 @@ package host
 import (
 	_ "embed"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -94,7 +96,7 @@ func podNetwork(p *checks.Pass) {
 			p.Warn(placeNamed(p, "ipam"), "pod addresses have leaked, as %s holds %s but the node has %s",
 				dir, checks.Count(n, "reservation"), checks.Count(pods.Veths, "pod interface")).
 				SawAmount(host.Connections, "reservations without a pod", checks.CountOf(n-pods.Veths), checks.CountOf(leakWarn), "a quarter of a /24").
-				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(listReservations, releaseAddresses)
+				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(releaseAddresses(dir))
 		}
 	}
 	switch {
@@ -111,12 +113,21 @@ func suspectCNI(p *checks.Pass, f *host.CNIConfig) {
 	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s", f.Path, f.Flaw).About(onNode(p, condition.RefHost, "")).
 		Note(checks.NoteTime, "the file was modified %s ago", checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
 	s.Mark(v).On(condition.Runtime, nodeName(p)).With(fileKey, f.Path).With(addon.NetworkAgent, strings.Fields(f.Agents)...)
-	if f.Hides != "" {
-		v.Flag(setup.Shadows).WithEffect("the runtime ignores %s, because it loads only the first file", f.Hides).OnlyRemedy(checks.Remedy{
-			Title: "move {file} aside, so that the runtime loads the next file", Unless: "the cluster is meant to use the network plugin of that file",
-			Command: "mv -n {file} {file}.disabled", Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
-			Cost: effect.Cost{Undo: "rename the file back", GivesUp: "that plugin's NetworkPolicies for the pods that start afterwards"},
-		})
+	remove := checks.Remedy{
+		Title: "move {file} aside, so that the runtime loads the next file", Unless: "the cluster is meant to use the network plugin of that file",
+		Command: "mv -n {file} {file}.disabled", Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
+		Equivalent: &edit.File{Kind: edit.CNI, Changes: []edit.Change{{Op: edit.RemoveLeftover, Name: f.Path}}},
+		Cost:       effect.Cost{Undo: "rename the file back", GivesUp: "that plugin's NetworkPolicies for the pods that start afterwards"},
+	}
+	switch {
+	case f.Hides != "":
+		v.Flag(setup.Shadows).WithEffect("the runtime ignores %s, because it loads only the first file", f.Hides).OnlyRemedy(remove)
+		return
+	case f.Renamed != "" && !needsQuotes(f.Renamed):
+		original := strings.TrimSuffix(f.Renamed, path.Ext(f.Renamed))
+		remove.Title = "move {file} aside, and bring back " + original
+		remove.Command = "cp -pn " + f.Renamed + " " + original + " && " + remove.Command
+		v.Flag(setup.Shadows).WithEffect("the runtime ignores %s, which that plugin has renamed", f.Renamed).OnlyRemedy(remove)
 		return
 	}
 	v.OnlyRemedy(listDirectory, checks.Remedy{
@@ -139,21 +150,15 @@ var (
 		Title: "remove the rule or route that makes the pod network unreachable, or restart the network plugin's pod on this node",
 		Risk:  checks.Disruptive, Where: effect.Node,
 	}
-	listReservations = checks.Remedy{
-		Title: "list the reservations older than 10 minutes whose sandbox no longer exists",
-		// Without the first grep, a runtime that lists nothing would make every reservation look leaked. A sandbox that
-		// is starting may not be listed yet. The plugin's own files are "lock" and "last_reserved_ip.N".
-		Command: `ids=$({crictl} pods -q | grep .) && find {file} -type f ! -name 'l*' -mmin +10 | xargs -r grep -LF "$ids"`,
-		Risk:    checks.ReadOnly,
-		Where:   effect.Node,
-	}
-	releaseAddresses = checks.Remedy{
-		Title: "delete the files of the sandboxes that no longer exist; " +
-			"if you delete any other file, its address is assigned twice",
-		Risk:   checks.Disruptive,
-		Unless: "another runtime such as Podman uses this network",
-	}
 )
+
+func releaseAddresses(dir string) checks.Remedy {
+	return checks.Remedy{
+		Title:  "free the leaked addresses, by deleting the files in {file} whose sandbox no longer exists",
+		Action: &edit.File{Kind: edit.CNI, Changes: []edit.Change{{Op: edit.ReleaseLeaked, Name: dir}}},
+		Risk:   checks.Disruptive, Where: effect.Node, Cost: effect.Harmless,
+	}
+}
 
 // unlessSysctl says when turning a sysctl on cuts off traffic that passes now.
 var unlessSysctl = map[string]string{

@@ -148,16 +148,6 @@ func paste(t *testing.T, r checks.Remedy, root, tools string, files map[string]s
 	return string(out), err
 }
 
-func TestOnlyLeakedReservationsAreListed(t *testing.T) {
-	files := map[string]string{"pods/10.1.0.2": "aaaa\r\neth0", "pods/10.1.0.3": "bbbb\r\neth0", "pods/lock": "", "pods/last_reserved_ip.0": "10.1.0.3"}
-	for crictl, want := range map[string]string{"echo aaaa; echo cccc": "pods/10.1.0.3\n", "true": "", "false": ""} {
-		starting := "echo dddd >pods/10.1.0.4"
-		if got, _ := paste(t, listReservations, t.TempDir(), starting+"; crictl() { "+crictl+"; }", files); got != want {
-			t.Errorf("crictl does %q: listed %q, want %q", crictl, got, want)
-		}
-	}
-}
-
 func TestAFailedReissueKeepsThePeerCertificate(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs GNU mv, as on a node")

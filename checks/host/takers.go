@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/program"
 )
 
@@ -139,16 +140,17 @@ func (t Taker) Remedy(node string) checks.Remedy {
 		r.Title += "; it should defragment only one member at a time"
 	case t.user.Pod != "":
 		r.Title = "move the competing pod's workload off the node, or give that workload resource limits"
-	case t.Unit() != "" && program.MustKeepRunning(t.Unit(), t.user.Name):
+	case t.Unit() == "":
+	case t.resource == Network, program.MustKeepRunning(t.Unit(), t.user.Name):
 		r.Title = "stop {unit} or slow it down"
-	case t.Unit() != "" && t.resource == CPU:
+	case t.resource == CPU:
 		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
+		r.Equivalent = &edit.File{Kind: edit.Unit, Name: t.Unit(), Changes: []edit.Change{{Op: edit.LimitCPU, Name: "20%"}}}
 		r.Cost.GivesUp = "some of that service's throughput"
-	case t.Unit() != "" && t.resource == Disk:
+	case t.resource == Disk:
 		r.Title, r.Command = "stop {unit}; before it runs again, give it another disk or an I/O limit", "systemctl stop {unit}"
-		r.Cost = effect.Cost{GivesUp: "the work that this service has not finished", Undo: "start the service again"}
-	case t.Unit() != "":
-		r.Title = "stop {unit} or slow it down"
+		r.Equivalent = &edit.File{Kind: edit.Unit, Name: t.Unit(), Changes: []edit.Change{{Op: edit.Stop}}}
+		r.Cost = effect.Cost{GivesUp: "this service's work until it is started again", Undo: "start the service again"}
 	}
 	return r
 }

@@ -101,7 +101,7 @@ var attributes = []struct {
 }{
 	{"peer", condition.Address}, {"path", condition.Path}, {"image", condition.Image}, {"webhook", condition.Webhook},
 	{"api", condition.GroupVersion}, {"port", condition.Port}, {"unit", impact.Unit}, {"object", impact.Object},
-	{"policy", condition.Policy},
+	{"policy", condition.Policy}, {"class", condition.StorageClass},
 }
 
 // observe tells the diagnosis engine what the finding shows.

@@ -16,6 +16,7 @@ import (
 type blocker struct {
 	text  string
 	cause condition.Kind // empty if the object's own reason is unknown
+	class string         // the StorageClass that is missing
 	node  string         // on which it is
 	// provisioner is the one that has been asked for the volume of a claim.
 	provisioner string
@@ -62,6 +63,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why), provisioner: claim.Provisioner}
 			if claim.ClassMissing {
 				b.cause = condition.StorageClassMissing
+				b.class = claim.Class
 			}
 			return b
 		}
@@ -79,7 +81,7 @@ func (b blocker) annotate(v *checks.Verdict, shared bool) {
 		v.With(condition.Node, b.node)
 	}
 	if shared {
-		v.Blames(b.cause)
+		v.Blames(b.cause).With(condition.StorageClass, b.class)
 	}
 }
 

@@ -21,7 +21,7 @@ type commonCause struct {
 	groups []pods.Group
 }
 
-// byCause divides sorted groups by their cause. Those that are still in their grace period stay with the first.
+// byCause divides sorted groups by their cause. If the first is still in its grace period, they all are, and stay together.
 func byCause(p *checks.Pass, groups []pods.Group) (causes []commonCause) {
 	explained := slices.Clone(groups)
 	explain(p, explained)
@@ -30,11 +30,14 @@ func byCause(p *checks.Pass, groups []pods.Group) (causes []commonCause) {
 		if own.kind == pods.Placement || own.kind == pods.Resources {
 			own.cohort = g.Cohort
 		}
+		if own.kind == pods.Volume {
+			own.cohort = blockerOf(p, explained[i]).class
+		}
 		hasKind := func(cause commonCause) bool { return cause.kind == own.kind }
 		n := slices.IndexFunc(causes, func(cause commonCause) bool { return hasKind(cause) && cause.cohort == own.cohort })
 		isLikeFirst := g.Key == groups[0].Key && g.Cohort == groups[0].Cohort
 		switch {
-		case i > 0 && (isLikeFirst || placementGrace(p, g).Waiting()):
+		case i > 0 && (isLikeFirst || placementGrace(p, groups[0]).Waiting()):
 			n = 0
 		case n < 0 && len(causes) >= mostCauses:
 			n = slices.IndexFunc(causes, hasKind)

@@ -167,6 +167,7 @@ func ignored(p *checks.Pass, g pods.Group, w working) {
 	grace.Futile = len(others) > 0
 	grace.Apply(v)
 	if len(others) > 0 {
+		v.With(condition.MissingProfile, g.Key)
 		v.On(condition.Scheduler, "").Blames(condition.ConfigInvalid).With(condition.FlagName, "config").OnlyRemedy(checks.Remedy{
 			Title: "add a profile with schedulerName " + g.Key + " to the KubeSchedulerConfiguration and restart the schedulers", Risk: checks.Disruptive,
 		})

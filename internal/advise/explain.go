@@ -38,6 +38,7 @@ var advantages = map[advice.Basis]string{
 	advice.FaultInFile:       "corrects the fault in the node's file",
 	advice.ChangedObject:     "takes back the change of the object",
 	advice.Bypass:            "keeps the object",
+	advice.SurvivingMember:   "keeps the data of a surviving member",
 	advice.BlamedFlag:        "corrects the fault in the blamed flag",
 	advice.LinkedChange:      "takes back a change that is linked to the problem",
 }

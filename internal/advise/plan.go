@@ -66,6 +66,8 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
 	own, refusals := p.stepsOfCheck(p.subject)
 	r := newRanking(p.cover(own), refusals.Rejected)
+	p.proposeSurvivor(r)
+	p.proposeConfigEdit(r)
 	p.proposeObjectRevert(r)
 	p.proposeBlamedFlag(r)
 	result.Reverted = p.proposeLinkedChange(r)
@@ -83,7 +85,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	p.choose(&result)
 	result.Steps = p.withViewOfNodes(result.Steps)
 	result.Candidates = p.explain(r, result.Steps)
-	result.Steps = p.withRetry(result.Steps)
+	result.Steps = p.withOwnLogin(p.withRetry(result.Steps))
 	result.NoRepair = p.whyNoRepair(result)
 	if p.subject.IsLeftToProvider(problem) {
 		result.LeftTo = p.subject.At.Kind.Keeper()

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
 // A linkedDrift is a drift with its link to a problem.
@@ -37,6 +38,7 @@ func (r Run) linked(purpose link.Purpose, drifts drift.List, problem diagnose.Pr
 // A log line does not name the file, so this cannot be left to the checks.
 func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 	var repairs []checks.Remedy
+	var plans []*pki.Plan
 	var evidence string
 	isAboutFile := false
 	for _, ofNode := range r.credentialsByNode() {
@@ -44,10 +46,15 @@ func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 		if found {
 			remedy.Then = len(repairs) > 0
 			repairs = append(repairs, remedy)
+			plans = append(plans, cause.Fault.Plan)
 			evidence = cmp.Or(evidence, cause.evidence())
 		}
 		isSubject := func(d drift.Drift) bool { return isAboutRepairable(problem.Root, d) }
 		isAboutFile = isAboutFile || slices.ContainsFunc(ofNode, isSubject)
+	}
+	isByHand := func(r checks.Remedy) bool { return r.Action == nil }
+	if renewal, isEnough := repair.Renewal(plans); isEnough && !slices.ContainsFunc(repairs, isByHand) {
+		repairs = []checks.Remedy{renewal}
 	}
 	if len(repairs) > 0 {
 		grounds := advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}

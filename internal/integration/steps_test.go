@@ -86,7 +86,7 @@ func otherWarnings(r report.Report, p report.Problem) (ids []string) {
 func TestStepsFitTheFault(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
-		{"postmortems/pm2-etcd-wal-corrupt", `^cp-3: ktriage fix etcd-member-replace\n: ktriage doctor --wait`, "restore"},
+		{"postmortems/pm2-etcd-wal-corrupt", `^: ktriage fix etcd-member-replace --ssh=cp-3\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
 		{"kcm-controller-forbidden", `^: ktriage fix rbac-defaults clusterrolebinding/system:controller:replicaset-controller\n`, "certs"},
 		{"scheduler-forbidden", `: ktriage fix restart kube-apiserver --ssh=cp-1\n`, "certs"}, // it has no access reviews to say which binding is gone

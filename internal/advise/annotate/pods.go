@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/trace"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
@@ -17,6 +18,7 @@ func WithPodSteps(r judge.Result, t *trace.Tracer) judge.Result {
 	r.Findings = slices.Clone(r.Findings)
 	for i := range r.Findings {
 		addStepsForRejectedPods(&r.Findings[i], r.Pending, t)
+		addStepsForControllerPod(&r.Findings[i], r.Pending, t)
 		addStepForIntruder(&r.Findings[i], t.PodsNamed)
 	}
 	for _, p := range r.Diagnosis.Problems {
@@ -38,6 +40,22 @@ func addStepsForRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tr
 	if repairs := slices.DeleteFunc(redact.Value(adviseAll(group, table, t).Admit()), isRedacted); len(repairs) > 0 {
 		// The check's own steps only look for what these repair.
 		setRemedies(f, f.Remedies, repairs)
+	}
+}
+
+// addStepsForControllerPod puts the edit first that gets a controller's pod scheduled. A webhook that rejects the new pods of
+// its own backend keeps its steps, because it must be narrowed before that.
+func addStepsForControllerPod(f *checks.Finding, table pending.Table, t *trace.Tracer) {
+	for _, pod := range f.Values(owner.UnschedulablePod) {
+		takeMark(f, owner.UnschedulablePod.Mark(pod))
+		group, found := table.Advise(pod)
+		if !found || f.Has(condition.BlocksOwnBackend) {
+			continue
+		}
+		steps := redact.Value(t.Advise(group).Steps())
+		if len(steps) > 0 && steps[0].Action != nil && !slices.ContainsFunc(steps, isRedacted) {
+			f.Remedies = withBackendRemedies(*f, steps, nil)
+		}
 	}
 }
 

@@ -78,12 +78,14 @@ func addBottleneckRemedies(f *checks.Finding) {
 		withoutWait := etcdchecks.DefragInflight.Remedies[1:]
 		setRemedies(f, f.Remedies, withoutWait)
 	}
+	link := repair.SlowLink
 	for _, member := range f.Values(bottleneck.NextLeader) {
+		link.Then = true
 		takeMark(f, bottleneck.NextLeader.Mark(member))
 		f.Remedies = append(slices.Clip(f.Remedies), repair.MoveLeader(member))
 	}
 	if takeMark(f, string(bottleneck.SlowLink)) {
-		setRemedies(f, f.Remedies, []checks.Remedy{etcdchecks.PeerRTTHigh.Remedies[0], repair.SlowLink})
+		setRemedies(f, f.Remedies, []checks.Remedy{etcdchecks.PeerRTTHigh.Remedies[0], link})
 	}
 }
 

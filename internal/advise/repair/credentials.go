@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
@@ -47,6 +48,38 @@ func Credentials(p pki.Plan, replicas []string) (checks.Remedy, bool) {
 	action.Revert.Replicas, action.SingleMember = replicas, replacesCA // a member with a wrong CA serves nobody
 	r.Action = action
 	return r, !p.IsEmpty()
+}
+
+// Renewal returns one remedy for the plans of several nodes, if ktriage fix credentials --renew does just what each of them
+// does. That command says what it is for, and does not repeat the diagnosis for each node.
+func Renewal(plans []*pki.Plan) (checks.Remedy, bool) {
+	var nodes []string
+	var r checks.Remedy
+	for _, p := range plans {
+		if p == nil || !isRenewal(p) {
+			return r, false
+		}
+		if own, _ := Credentials(*p, nil); len(own.Cost.Restarts) >= len(r.Cost.Restarts) {
+			r = own
+		}
+		nodes = append(nodes, p.Node.Name)
+	}
+	slices.Sort(nodes)
+	r.Title = "renew the expired certificates and kubeconfigs"
+	r.Action = &edit.File{Kind: edit.Credentials, Changes: []edit.Change{{Op: edit.Renew}}}
+	r.On = strings.Join(nodes, ",")
+	return r, len(nodes) > 0
+}
+
+func isRenewal(p *pki.Plan) bool {
+	if !p.Node.IsComplete || len(p.Issues) == 0 || len(p.PutBack) > 0 || p.FinishesRotation() {
+		return false
+	}
+	renewal, err := p.Node.PlanRenewal()
+	isRenewed := func(planned, renewed pki.Issue) bool {
+		return planned.Kind == pki.Expired && planned.Path == renewed.Path
+	}
+	return err == nil && slices.EqualFunc(p.Issues, renewal.Issues, isRenewed)
 }
 
 // RestoreCA returns the remedy for a CA that was changed, and whose earlier version was not found.

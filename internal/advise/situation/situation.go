@@ -72,6 +72,9 @@ func (r Run) Of(f checks.Finding) Situation { return Situation{r, f, r.place(f)}
 
 // Edits returns the edits of the nodes' files that repair the finding, if any are known.
 func (x Situation) Edits() []checks.Remedy {
+	if renewal := x.RenewOwnLogin(); renewal != nil {
+		return renewal
+	}
 	views := append(slices.Clone(x.NodeViews), x.Snapshot)
 	node := x.At.Value("node")
 	ofKubelet := slices.Concat(
@@ -88,9 +91,8 @@ func (x Situation) Edits() []checks.Remedy {
 	if program, _ := graph.StaleOf(x.Finding); program != "" { // an edit would restart it
 		return nil
 	}
-	return repair.Manifest(x.Snapshot, x.Finding, repair.Subject{
-		Component: x.At.Value("component"), Node: node, Pod: x.At.Known[podName],
-	})
+	of := repair.Subject{Component: x.At.Value("component"), Node: node, Pod: x.At.Known[podName]}
+	return append(repair.LoopbackServer(x.Finding, of, views), repair.Manifest(x.Snapshot, x.Finding, of)...)
 }
 
 // Step returns the step for one remedy, with the flags that ktriage needs here. It withholds nothing.

@@ -42,6 +42,9 @@ func (x Situation) withFoundSnapshot(r checks.Remedy) (checks.Remedy, command.Pl
 	default:
 		r.Title += "; a quick search of this node found no usable snapshot, so take one from your backups"
 	}
+	if found.Incomplete {
+		r.Title += "; the search ran out of time, so look for a newer snapshot first"
+	}
 	var skipped []string
 	for _, file := range files {
 		age := checks.Span(max(0, view.At.Sub(file.Saved)))

@@ -129,7 +129,7 @@ func (t *topology) fitOnPath(o *observation, f function.Function, effect *observ
 
 // sameSubject reports whether two findings name the same webhook, policy or workload.
 func sameSubject(a, b *observation) bool {
-	return slices.ContainsFunc([]c.Key{c.Webhook, c.Policy, c.Owner}, func(k c.Key) bool { return overlap(k, a.Values(k), b.Values(k)) })
+	return slices.ContainsFunc([]c.Key{c.Webhook, c.Policy, c.Owner, c.StorageClass}, func(k c.Key) bool { return overlap(k, a.Values(k), b.Values(k)) })
 }
 
 // passes reports whether an observation or one of its causes is evidence of a condition.

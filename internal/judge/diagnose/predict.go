@@ -226,8 +226,7 @@ func (t *topology) duplicates(o *observation) []edge {
 // The problem then has the same identity and repair, whether or not the run has read that log.
 func (t *topology) messagesOf(o *observation) (out []edge) {
 	for _, e := range t.byKind[o.Blames] {
-		isOfSame := sameSubject(o, e) || e.Kind == c.StorageClassMissing
-		if !o.Logged && e.Logged && e.State == c.Present && isOfSame && timely(o, e) {
+		if !o.Logged && e.Logged && e.State == c.Present && sameSubject(o, e) && timely(o, e) {
 			out = append(out, newEdge(o, e, identified, 0, "the log reports the same condition"))
 		}
 	}

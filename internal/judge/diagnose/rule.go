@@ -158,7 +158,7 @@ func (r rule) masks() bool {
 }
 
 // names are the attributes that must never conflict between cause and effect.
-var names = []c.Key{c.Webhook, c.Policy}
+var names = []c.Key{c.Webhook, c.Policy, c.StorageClass}
 
 // match says how well an observation of the predicted condition fits the prediction.
 func (r rule) match(t *topology, p *prediction, e *observation) (strength, Misfit) {

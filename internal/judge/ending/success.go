@@ -28,16 +28,19 @@ func isDatedEffect(t trouble) bool {
 	return t.Observation.Logged && !t.Has(c.Fatal) && !t.course.Last.IsZero()
 }
 
-// stoppedWithCause looks for a problem with this symptom, whose cause was last seen at about the same time.
-func stoppedWithCause(t trouble) bool {
+// hasCause reports whether the trouble is a symptom of a root that passes a test. Weak roots do not count.
+func (t trouble) hasCause(passes func(root c.Observation) bool) bool {
 	isSame := func(s diagnose.Symptom) bool { return s.Check == t.Check && s.Target.Is(t.Target) }
 	return slices.ContainsFunc(t.problems, func(p diagnose.Problem) bool {
-		root := p.Root.Observation
-		if !root.Over() || p.Root.Has(timeline.Weak) {
-			return false
-		}
+		return !p.Root.Has(timeline.Weak) && passes(p.Root.Observation) && slices.ContainsFunc(p.Symptoms, isSame)
+	})
+}
+
+// stoppedWithCause looks for a problem with this symptom, whose cause was last seen at about the same time.
+func stoppedWithCause(t trouble) bool {
+	return t.hasCause(func(root c.Observation) bool {
 		areBothDormant := t.course.Dormant && root.Course.Dormant
-		return !areBothDormant && t.course.Last.Sub(root.Course.Last) <= timeline.Settle && slices.ContainsFunc(p.Symptoms, isSame)
+		return root.Over() && !areBothDormant && t.course.Last.Sub(root.Course.Last) <= timeline.Settle
 	})
 }
 
@@ -47,10 +50,7 @@ func isPastExit(t trouble) bool { return t.kind == c.ProcessRestarting && t.Has(
 // exitedWithEndedCause looks for a problem with this symptom, whose cause lasted until the last exit and is not expected back.
 func exitedWithEndedCause(t trouble) bool {
 	exit := t.Observation.During.From
-	isSame := func(s diagnose.Symptom) bool { return s.Check == t.Check && s.Target.Is(t.Target) }
-	return slices.ContainsFunc(t.problems, func(p diagnose.Problem) bool {
-		root := p.Root.Observation
-		hasEnded := root.Ended() && !p.Root.Has(timeline.Weak)
-		return hasEnded && !exit.IsZero() && exit.Sub(root.Course.Last) <= timeline.Settle && slices.ContainsFunc(p.Symptoms, isSame)
+	return !exit.IsZero() && t.hasCause(func(root c.Observation) bool {
+		return root.Ended() && exit.Sub(root.Course.Last) <= timeline.Settle
 	})
 }

@@ -26,6 +26,8 @@ var rules = map[Purpose]rule{
 			never(isOfObject, not(isInError), rootIs(c.KubeletDown, c.RuntimeDown)),
 			// A restart of this member does not explain the others.
 			never(rootLacksPeers, isTouched, not(isInError)),
+			// Nor does a setting of the survivor close their ports.
+			never(rootLacksPeers, isOfProgram, isOnNodeOfRoot, not(isInError)),
 			never(isOlderThanItsFile, not(isInError)),
 			// The error quotes the new limit, and the old one would reject more.
 			never(isRaisedLimit, rootIs(c.RequestTooLarge)),

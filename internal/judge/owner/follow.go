@@ -87,6 +87,9 @@ func (x examined) explains(f fault) bool {
 	return isDown || f.kind != "" || !x.Workload.Guessed
 }
 
+// UnschedulablePod marks a finding whose controller does not run, with the pod for which the scheduler finds no node.
+const UnschedulablePod c.Key = "unschedulable-pod"
+
 // blame makes the workload the subject of a finding.
 func (x examined) blame(f *checks.Finding, cause fault) {
 	before, w := f.Described(), x.Workload
@@ -97,6 +100,9 @@ func (x examined) blame(f *checks.Finding, cause fault) {
 	}
 	if !cause.passing || x.Ready == 0 {
 		f.Revise().With(addon.Faulty, w.Ref.String())
+	}
+	if p := x.Pod; p != nil && p.State == operator.Unschedulable && !isGuess {
+		f.Revise().With(UnschedulablePod, p.Namespace+"/"+p.Name)
 	}
 	if x.duty == finalizing { // the deletion remains the subject, as the controller may be another
 		f.Revise().Note(checks.NoteReason, "the finalizer's name points to %s, which %s", w.Ref, cause.cause).Quote(x.attributed(cause.quote))

@@ -11,6 +11,8 @@ const (
 	SecondaryCredential Basis = iota - 1
 	// OfCheck is the finding itself. Its check offers the step.
 	OfCheck
+	// SurvivingMember is an etcd member that has lost only its quorum, so that its data is newer than any snapshot.
+	SurvivingMember
 	// EditedService is the edit of a service's file, after which the service has failed.
 	EditedService
 	// FaultyCredential is a certificate or a kubeconfig that explains the problem.

@@ -10,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/program"
 )
 
 // Guarded returns a step with the edit of ktriage fix that does what its shell command does. The step must have been
@@ -48,6 +47,12 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 
 // equivalentEdit returns the edit that does all that a remedy's command does, or nil. line is the rendered command.
 func equivalentEdit(at command.Place, r checks.Remedy, line command.Line) *edit.File {
+	if file, isFile := r.Equivalent.(*edit.File); isFile {
+		return file
+	}
+	if at.Away && len(line.Calls) == 1 && slices.Equal(line.Calls[0], command.Call{"fix", string(edit.MemberReplacement)}) && r.Command == "{replace-member}" {
+		return &edit.File{Kind: edit.MemberReplacement}
+	}
 	restart := func(name string) *edit.File { return &edit.File{Kind: edit.RestartComponent, Name: name} }
 	template, reloadsUnits := strings.CutPrefix(r.Command, "systemctl daemon-reload && ")
 	if reloadsUnits && !r.Then { // its title asks for a correction by hand before the restart
@@ -56,12 +61,6 @@ func equivalentEdit(at command.Place, r checks.Remedy, line command.Line) *edit.
 	switch template {
 	case "{renew-certs}":
 		return &edit.File{Kind: edit.Credentials, Changes: []edit.Change{{Op: edit.Renew}}}
-	case "mv -n {file} {file}.disabled":
-		return &edit.File{Kind: edit.CNI, Changes: []edit.Change{{Op: edit.RemoveLeftover, Name: at.Value("file")}}}
-	case "systemctl stop {unit}":
-		return holdBack(at.Value("unit"), edit.Change{Op: edit.Stop})
-	case "systemctl set-property --runtime {unit} CPUQuota=20%":
-		return holdBack(at.Value("unit"), edit.Change{Op: edit.LimitCPU, Name: "20%"})
 	case "{start-kubelet}", "systemctl restart kubelet":
 		return restart("kubelet")
 	case "systemctl start {unit}", "systemctl restart {unit}":
@@ -77,14 +76,6 @@ func equivalentEdit(at command.Place, r checks.Remedy, line command.Line) *edit.
 	return nil
 }
 
-// holdBack returns nil for a service that ktriage fix unit refuses by its name.
-func holdBack(unit string, change edit.Change) *edit.File {
-	if !program.IsOwnService(unit) || program.MustKeepRunning(unit) {
-		return nil
-	}
-	return &edit.File{Kind: edit.Unit, Name: unit, Changes: []edit.Change{change}}
-}
-
 // nodeServices are the systemd services that ktriage fix restarts.
 var nodeServices = []string{"kubelet", "containerd", "crio"}
 
@@ -98,6 +89,8 @@ func runsAsKubeadmDoes(at command.Place, file *edit.File, nodes []string) bool {
 	switch role := cluster.Role(file.Name); {
 	case file.Kind == edit.CNI, file.Kind == edit.Unit: // they restart nothing
 		return true
+	case file.Kind == edit.MemberReplacement:
+		return len(nodes) == 1
 	case file.Kind == edit.Credentials:
 		isWorker := func(node string) bool {
 			return len(at.ControlPlane) > 0 && !slices.Contains(at.ControlPlane, node)

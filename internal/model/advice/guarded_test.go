@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
 
@@ -15,10 +16,11 @@ func TestShellCommandsBecomeEdits(t *testing.T) {
 		return func(at *command.Place) { at.Known = map[string]string{"unit": name} }
 	}
 	for name, tt := range map[string]struct {
-		template string
-		then     bool
-		change   func(*command.Place)
-		want     string // empty if the shell command stays
+		template   string
+		then       bool
+		equivalent checks.Action
+		change     func(*command.Place)
+		want       string // empty if the shell command stays
 	}{
 		"a renewal":    {template: "{renew-certs}", want: "ktriage fix credentials --renew --ssh=cp-2"},
 		"a static pod": {template: "{restart kube-scheduler}", want: restart + "kube-scheduler --ssh=cp-2"},
@@ -32,15 +34,11 @@ func TestShellCommandsBecomeEdits(t *testing.T) {
 		"two commands":       {template: "{restart kube-controller-manager} && {restart kube-apiserver}"},
 		"a small etcd":       {template: "{restart etcd}"},
 		"an unknown node":    {template: "{renew-certs}", change: func(at *command.Place) { at.Target.Node = "" }},
-		"a competing writer": {
+		"its own equivalent": {
 			template: "systemctl stop {unit}", change: unit("backup.service"), want: "ktriage fix unit backup.service --stop --ssh=cp-2",
+			equivalent: &edit.File{Kind: edit.Unit, Name: "backup.service", Changes: []edit.Change{{Op: edit.Stop}}},
 		},
-		"a database": {template: "systemctl stop {unit}", change: unit("postgresql.service")},
-		"a leftover": {
-			template: "mv -n {file} {file}.disabled",
-			change:   func(at *command.Place) { at.Known = map[string]string{"file": "/etc/cni/net.d/05-cilium.conflist"} },
-			want:     "ktriage fix cni --remove-leftover /etc/cni/net.d/05-cilium.conflist --ssh=cp-2",
-		},
+		"no equivalent":      {template: "systemctl stop {unit}", change: unit("postgresql.service")},
 		"an assumed kubeadm": {template: "{renew-certs}", change: func(at *command.Place) { at.Kind.Assumed = true }},
 		"another distro":     {template: "{renew-certs}", change: func(at *command.Place) { at.Kind.Distribution = "k3s" }},
 		"a component's unit": {
@@ -54,7 +52,7 @@ func TestShellCommandsBecomeEdits(t *testing.T) {
 			if tt.change != nil {
 				tt.change(&at)
 			}
-			r := checks.Remedy{Title: "restart it", Command: tt.template, Then: tt.then, Risk: checks.Disruptive, Where: effect.Node}
+			r := checks.Remedy{Title: "restart it", Command: tt.template, Equivalent: tt.equivalent, Then: tt.then, Risk: checks.Disruptive, Where: effect.Node}
 			shell := build(t, at, r)
 			want := tt.want
 			if want == "" {

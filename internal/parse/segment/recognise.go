@@ -109,7 +109,7 @@ func recogniseByWord(first, rest, line string) Kind {
 	case "Events:", "Conditions:", "Containers:", "Status:":
 		return kindIf(rest == "" || rest == "Pending" || rest == "Failed", Describe)
 	case "Taints:":
-		return kindIf(strings.Contains(rest, ":No") && !strings.Contains(rest, " "), Describe)
+		return kindIf((strings.Contains(rest, ":No") || strings.HasSuffix(rest, ":PreferNoSchedule")) && !strings.Contains(rest, " "), Describe)
 	case "FirstSeen":
 		return Describe
 	case "Last":
