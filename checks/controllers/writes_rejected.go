@@ -32,7 +32,7 @@ var WritesRejected = &checks.Check{
 	Title:     "no controller's writes are rejected repeatedly",
 	Doc:       writesRejectedDoc,
 	Observes:  condition.WritesRejected,
-	Needs:     []collectors.Any{controllers.RejectedWrites, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached, addon.Deployments},
+	Needs:     []collectors.Any{controllers.RejectedWrites, controllers.CronJobs, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached, addon.Deployments},
 	Remedies: []checks.Remedy{{
 		Title:   "show the object's events",
 		Command: "kubectl -n {ns} get events --field-selector involvedObject.name={obj}",
@@ -81,13 +81,21 @@ func writesRejected(p *checks.Pass) {
 // It ends with the policy or webhook that rejected it, not with its object: the next one would be rejected too.
 func retries(p *checks.Pass, w controllers.RejectedWrite, now time.Time) timeline.History {
 	h := timeline.History{Episodes: []timeline.Episode{{First: w.First, Last: w.Last}}, Until: now, Rhythm: w.Last.Sub(w.First) / 2}
-	if w.Name != "" && deleted(p, w) {
+	switch isDeleted := w.Name != "" && deleted(p, w); {
+	case isDeleted && w.By == controllers.ByPolicy:
+		h.Repair = "that policy no longer exists"
+	case isDeleted:
 		h.Repair = "that webhook no longer exists"
-		if w.By == controllers.ByPolicy {
-			h.Repair = "that policy no longer exists"
-		}
+	case hasCreatedJob(p, w):
+		h.Repair = "the CronJob has created its Job since"
 	}
 	return h
+}
+
+// hasCreatedJob reports whether a CronJob has made up for every time that was due when its Job was last rejected.
+func hasCreatedJob(p *checks.Pass, w controllers.RejectedWrite) bool {
+	cronJobs, _ := checks.One(p, controllers.CronJobs)
+	return w.Kind == "CronJob" && w.Reason == "FailedCreate" && cronJobs.NextDue[w.Object].After(w.Last)
 }
 
 // deleted reports whether the cluster's list lacks what rejected a write. Files may omit it.

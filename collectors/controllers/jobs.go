@@ -74,6 +74,10 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 			since := o.CreationTimestamp.Time
 			if t := o.Status.LastScheduleTime; t != nil {
 				since = t.Time
+				if l.NextDue == nil {
+					l.NextDue = map[string]time.Time{}
+				}
+				l.NextDue[id(o)] = schedule.Next(since)
 			}
 			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
 				if due := schedule.Next(since); !due.IsZero() && now.Sub(due) > routineHold {

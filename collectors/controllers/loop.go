@@ -23,6 +23,9 @@ type Loop struct {
 
 	AddOns []AddOn // the first few, however briefly they have lacked pods
 
+	// NextDue has, by namespace/name, the first time of each CronJob that follows its latest Job.
+	NextDue map[string]time.Time
+
 	lastWrite lastWrite // in the first list
 }
 
