@@ -56,6 +56,9 @@ type Request struct {
 	Sample Sample
 	Want   []metrics.Select // of a Scrape; not part of what the request is
 
+	// PodIP lets a run inside the cluster Greet a pod that it may not port-forward to. It is not part of the Key.
+	PodIP string `json:"-"`
+
 	// Page is the token of a list's page, After how long after its First
 	// request a Last one is made, Urgency how much cannot be asked before
 	// the answer is there (facts, and the Last to a First), and Value how much

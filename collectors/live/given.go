@@ -31,12 +31,10 @@ func (s *Source) askGiven(way string, u *url.URL) (*collectors.Reply, *collector
 		}
 		return asJSON(way, k.given)
 	case "/vantage":
-		k, gap := s.kube()
-		if gap != nil {
+		if _, gap := s.kube(); gap != nil {
 			return nil, gap
 		}
-		inPod := k.base.Hostname() == s.config.Getenv("KUBERNETES_SERVICE_HOST")
-		return asJSON(way, functions.Vantage{Pod: inPod, Node: s.config.NodeName})
+		return asJSON(way, functions.Vantage{Pod: s.isInPod(), Node: s.config.NodeName})
 	case "/etcd":
 		if s.config.Etcd.ViaExec {
 			return asJSON(way, etcd.Access{Origin: etcd.InPods})

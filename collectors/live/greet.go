@@ -15,9 +15,8 @@ import (
 	certs "github.com/ktriage/ktriage/collectors/certificates"
 )
 
-// anonymousEtcdTimeout bounds a handshake with etcd's ports, which a firewall
-// usually hides from a workstation.
-const anonymousEtcdTimeout = 2 * time.Second
+// guardedPortTimeout bounds a handshake with a port that a firewall may hide, such as etcd's from a workstation.
+const guardedPortTimeout = 2 * time.Second
 
 // greet performs a TLS handshake without verification and returns the server's
 // certificates. It sends no request and no credential.
@@ -79,7 +78,7 @@ func hangUpIfAsked(conf *tls.Config, dial dialFunc) dialFunc {
 func (s *Source) greetEtcdAnonymously(ctx context.Context, a attempt, addr string) (*collectors.Reply, *collectors.Gap) {
 	conf := &tls.Config{}
 	dial := hangUpIfAsked(conf, s.dial)
-	a.within = min(a.within, anonymousEtcdTimeout)
+	a.within = min(a.within, guardedPortTimeout)
 	reply, gap := s.handshakeOnly(ctx, a, a.way, "tls "+addr, addr, conf, dial)
 	if gap == nil || gap.Reason == collectors.Canceled {
 		return reply, gap
@@ -88,15 +87,33 @@ func (s *Source) greetEtcdAnonymously(ctx context.Context, a attempt, addr strin
 		With("run ktriage on a control-plane node")
 }
 
-// greetPod does so at a port of a pod.
+// greetPod does so at a port of a pod. If the port-forward is forbidden, a run inside the cluster connects to the pod's
+// address. A NetworkPolicy may prevent that, so the missing permission remains the reason of a failure.
 func (s *Source) greetPod(ctx context.Context, a attempt, u *url.URL, conf *tls.Config) (*collectors.Reply, *collectors.Gap) {
-	return s.throughPod(ctx, a, u, func(a attempt, p podPort, _ *kube, who, addr string, dial dialFunc) (*collectors.Reply, *collectors.Gap) {
+	reply, gap := s.throughPod(ctx, a, u, func(a attempt, p podPort, _ *kube, who, addr string, dial dialFunc) (*collectors.Reply, *collectors.Gap) {
 		server := "pod " + p.pod() + ":" + p.port
 		if addr != "" {
 			server = "tls " + addr
 		}
 		return s.handshakeOnly(ctx, a, who, server, addr, conf, dial)
 	})
+	ip := net.ParseIP(a.PodIP)
+	if gap == nil || gap.Reason != collectors.Forbidden || ip == nil || !s.isInPod() {
+		return reply, gap
+	}
+	p, _ := parsePod(u)
+	addr := net.JoinHostPort(ip.String(), p.port)
+	a.within = min(a.within, guardedPortTimeout)
+	if reply, failure := s.handshakeOnly(ctx, a, a.way, "tls "+addr, addr, conf, s.dial); failure == nil {
+		return reply, nil
+	}
+	return nil, gap
+}
+
+// isInPod reports whether the run is in a pod of the cluster that it examines.
+func (s *Source) isInPod() bool {
+	k, gap := s.kube()
+	return gap == nil && k.base.Hostname() == s.config.Getenv("KUBERNETES_SERVICE_HOST")
 }
 
 // handshakeOnly dials and agrees on TLS. What the server showed counts, even if

@@ -255,6 +255,22 @@ func TestGreetOfAPod(t *testing.T) {
 		_, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Greet, URL: pod})
 		wantGap(t, gap, collectors.Forbidden, "pods/portforward")
 	})
+	t.Run("port-forward is refused, and the pod's address is known", func(t *testing.T) {
+		inPod := Config{Getenv: func(name string) string { return map[string]string{"KUBERNETES_SERVICE_HOST": "127.0.0.1"}[name] }}
+		request := collectors.Request{Verb: collectors.Greet, URL: pod, PodIP: "127.0.0.1"}
+		_, body, gap := fetch(t, forwardSource(t, &forwarder{refuse: 403}, inPod, nil), request)
+		if gap != nil || greeted(t, body)[0].DNSNames[0] != "guard.shop.svc" {
+			t.Errorf("a run in a pod got the gap %v, want the pod's certificate", gap)
+		}
+
+		_, _, gap = fetch(t, forwardSource(t, &forwarder{refuse: 403}, Config{}, nil), request)
+		wantGap(t, gap, collectors.Forbidden, "pods/portforward") // elsewhere, the address may be another host's
+
+		_, port, _ := net.SplitHostPort(deadAddr(t))
+		request.URL = "pod+https://cp-1@kube-system/p:" + port + "/"
+		_, _, gap = fetch(t, forwardSource(t, &forwarder{refuse: 403}, inPod, nil), request)
+		wantGap(t, gap, collectors.Forbidden, "pods/portforward")
+	})
 	t.Run("nothing listens in it", func(t *testing.T) {
 		_, port, _ := net.SplitHostPort(deadAddr(t))
 		s := forwardSource(t, &forwarder{}, Config{}, nil)

@@ -4,15 +4,18 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 )
 
+const doorPrefix = "service/"
+
 // A Door is where the API server calls something: a port of a Service. It is
 // the target of what is asked there.
 func (s Service) Door() collectors.Target {
-	return collectors.Target{Component: collectors.Webhooks, Name: "service/" + s.ID() + ":" + itoa(s.Port)}
+	return collectors.Target{Component: collectors.Webhooks, Name: doorPrefix + s.ID() + ":" + itoa(s.Port)}
 }
 
 // ServerName is the name by which the API server verifies who answers.
@@ -20,7 +23,7 @@ func (s Service) ServerName() string { return s.Name + "." + s.Namespace + ".svc
 
 // Shown is the certificates that a pod behind each Service shows that the API
 // server calls. They are asked for by port-forward to a pod that is ready, since
-// nothing else leads there from outside.
+// nothing else leads there from outside. A run in a pod can also connect directly.
 var Shown = &collectors.Fact[certificates.Chain]{
 	ID:    "webhooks.certificates",
 	Doc:   "the certificates that a ready pod behind each webhook and APIService shows",
@@ -45,11 +48,13 @@ var Shown = &collectors.Fact[certificates.Chain]{
 		}
 		return out, nil
 	},
-	Ask: func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {
+	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		if t.Addr == "" {
 			return nil
 		}
-		return []collectors.Request{{Verb: collectors.Greet, URL: t.Addr}}
+		backends, _ := Backends.One(s)
+		id, _, _ := strings.Cut(strings.TrimPrefix(t.Name, doorPrefix), ":")
+		return []collectors.Request{{Verb: collectors.Greet, URL: t.Addr, PodIP: backends[id].Pods[0].IP}}
 	},
 	Read: func(rs []collectors.Answered) (certificates.Chain, error) {
 		if len(rs) == 0 {

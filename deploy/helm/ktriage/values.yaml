@@ -68,7 +68,8 @@ probe:
 kubeSystemRoles: true
 
 # Namespaces besides kube-system in which ktriage may port-forward to pods, to read
-# the serving certificates of webhooks and extension API servers. They must exist.
+# the serving certificates of webhooks and extension API servers that it cannot reach
+# directly. They must exist.
 webhookNamespaces: []
 
 # Create a FlowSchema and a PriorityLevelConfiguration (API Priority and Fairness) with
