@@ -138,6 +138,7 @@ func New(r Run) *Report {
 		}
 	}
 	rep.Ended = slices.DeleteFunc(ended(r, byID, endedIDs), rep.acceptsEpisode)
+	rep.Restarts = restartsAround(r.Snapshot, rep.Ended)
 	rep.Young = slices.DeleteFunc(youngWork(r, rep.Functions), rep.acceptsYoung)
 	rep.addRevisions(r.Findings)
 	rep.addRevisions(r.Dropped)

@@ -30,7 +30,7 @@ type Episode struct {
 
 // Episodes lists what happened since the report from, although the status of no
 // problem shows it: problems that came and went, and further episodes of recurring
-// ones. From may be nil.
+// ones. It leaves out what is part of a restart. From may be nil.
 func Episodes(from, to *report.Report) (out []Episode) {
 	known, was := announced(from), side{}
 	if from != nil {
@@ -44,7 +44,10 @@ func Episodes(from, to *report.Report) (out []Episode) {
 		}
 	}
 	for _, p := range to.Ended {
-		if periods, heard := known.fresh(p); len(periods) > 0 || !heard {
+		periods, heard := known.fresh(p)
+		isUndated := len(periods) == 0 && !heard
+		periods = slices.DeleteFunc(periods, func(q report.Period) bool { return isPartOfRestart(to, p, known.newPart(p, q, from)) })
+		if len(periods) > 0 || isUndated {
 			out = append(out, Episode{p, periods})
 		}
 	}
@@ -126,6 +129,15 @@ func (known announcements) fresh(p report.Problem) (periods []report.Period, hea
 		})
 	}
 	return periods, heard
+}
+
+// newPart leaves out of a period the time in which the last run knew the problem to be over. A repeated Event keeps its first time,
+// so one period may cover an announced episode and a new one.
+func (known announcements) newPart(p report.Problem, q report.Period, last *report.Report) report.Period {
+	if a, ok := known[key{p.Check, p.Target.String()}]; ok && !a.Ongoing && q.From.Before(a.Until) && last.StartedAt.Before(q.To) {
+		q.From = last.StartedAt
+	}
+	return q
 }
 
 // members names the findings of a problem.

@@ -71,6 +71,10 @@ func TestSoak(t *testing.T) {
 	t.Run("nothing follows", func(t *testing.T) {
 		s.awaitRuns(t, max(2, *soakRuns-s.runs))
 		s.wantSilence(t)
+		status, err := s.lab.Workstation.Output(t.Context(), "kubectl -n ktriage get configmap report -o jsonpath='{.data.status}'")
+		if err != nil || status != "warning" { // the manual's alert pages for critical and unknown
+			t.Errorf("got the status %q (%v), want warning:\n%s", status, err, s.storedReport(t))
+		}
 	})
 	size, err := s.lab.Workstation.Output(t.Context(), "kubectl -n ktriage get configmap report -o json | wc -c")
 	must(t, err)

@@ -1,0 +1,33 @@
+package diff
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// apiClients are the components whose trouble can follow from a restart of the API server, but does not cause one.
+var apiClients = []collectors.Component{collectors.Controllers, collectors.Scheduler, collectors.Leases, collectors.Webhooks}
+
+// isPartOfRestart reports whether a period of an ended problem is no news of its own. That holds for everything that began and ended
+// with a planned restart. After another restart of the API server, it holds for the warnings of its clients, as the restart is the news.
+func isPartOfRestart(r *report.Report, p report.Problem, period report.Period) bool {
+	return slices.ContainsFunc(r.Restarts, func(restart report.Restart) bool {
+		if !restart.Covers(period) {
+			return false
+		}
+		isRestart := func(other report.Problem) bool { return involves(other, restart) }
+		isAfterEffect := restart.Program == condition.APIServer && slices.Contains(apiClients, p.Component) && !p.WasCritical && !isRestart(p)
+		return restart.Planned || (isAfterEffect && slices.ContainsFunc(slices.Concat(r.Problems, r.Ended), isRestart))
+	})
+}
+
+// involves reports whether the restart of a process is the cause of a problem, or one of its effects.
+func involves(p report.Problem, restart report.Restart) bool {
+	return slices.ContainsFunc(slices.Concat(p.AllParts(), p.Effects), func(id report.Identity) bool {
+		return id.Cause == identity.Cause(condition.ProcessDown) && id.Owner.Program == restart.Program && id.Owner.Node == restart.Node
+	})
+}

@@ -1,0 +1,68 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/inventory"
+)
+
+// A Restart is the latest start of a control-plane process.
+type Restart struct {
+	Program condition.Program `json:"program"`
+	Node    string            `json:"node"`
+	At      time.Time         `json:"at"`
+	// Planned is set if it was the first start after the certificates of its node were renewed, as in an upgrade.
+	Planned bool `json:"planned,omitempty"`
+}
+
+// These are heuristics.
+const (
+	// stopping is how long before its start a process may have been down or shutting down.
+	stopping = 2 * time.Minute
+	// settling is how long its clients may take to recover. An add-on loses its Lease, exits, and waits for its back-off.
+	settling = 3 * time.Minute
+	// renewalToRestart is how soon after a renewal the processes are restarted.
+	renewalToRestart = 30 * time.Minute
+)
+
+// Covers reports whether a period began and ended with the restart.
+func (r Restart) Covers(p Period) bool {
+	return !p.From.Before(r.At.Add(-stopping)) && !p.To.After(r.At.Add(settling))
+}
+
+// restartsAround returns the starts with which one of the problems ended.
+func restartsAround(s *collectors.Snapshot, ended []Problem) (restarts []Restart) {
+	instances, _ := cluster.Instances.One(s)
+	for _, i := range instances {
+		r := Restart{Program: condition.Program(i.Role), Node: i.Node, At: i.Started.UTC()}
+		endsWithIt := func(p Period) bool { return r.Covers(Period{From: p.To, To: p.To}) }
+		if slices.ContainsFunc(ended, func(p Problem) bool { return slices.ContainsFunc(p.Times(), endsWithIt) }) {
+			r.Planned = slices.ContainsFunc(renewals(s, i.Node), func(at time.Time) bool { return isFirstStartAfter(i, at) })
+			restarts = append(restarts, r)
+		}
+	}
+	return restarts
+}
+
+// renewals returns the times at which the certificate of a node's API server may have been issued. kubeadm backdates it by five
+// minutes. Before 1.31 it copied the CA's notBefore, and the certificate expired after 365 days.
+// Source: k8s.io/kubernetes, cmd/kubeadm/app/phases/certs/renewal and app/util/pkiutil.
+func renewals(s *collectors.Snapshot, node string) []time.Time {
+	chain, gap := inventory.Served.Of(s, inventory.Server{Kind: inventory.APIServer, Name: node, Node: node}.Target())
+	if gap != nil || len(chain) == 0 {
+		return nil
+	}
+	leaf := chain.Leaf()
+	return []time.Time{leaf.NotBefore.Add(5 * time.Minute), leaf.NotAfter.Add(-365 * 24 * time.Hour)}
+}
+
+func isFirstStartAfter(i cluster.Instance, renewal time.Time) bool {
+	delay := i.Started.Sub(renewal)
+	previousStart := i.LastExited.Add(-i.LastRan)
+	return 0 <= delay && delay <= renewalToRestart && previousStart.Before(renewal) && !strings.Contains(i.LastExit, "OOMKilled")
+}

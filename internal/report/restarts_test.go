@@ -1,0 +1,31 @@
+package report
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/cluster"
+)
+
+func TestOnlyTheFirstStartAfterARenewalIsPlanned(t *testing.T) {
+	renewal := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
+	restarted := func(after, previousRun time.Duration, exit string) cluster.Instance {
+		return cluster.Instance{Started: renewal.Add(after), LastExited: renewal.Add(after - time.Second), LastRan: previousRun, LastExit: exit}
+	}
+	for _, tc := range []struct {
+		name     string
+		instance cluster.Instance
+		want     bool
+	}{
+		{"stopped after the renewal", restarted(time.Minute, time.Hour, "Error (exit code 137)"), true},
+		{"replaced by an upgrade", cluster.Instance{Started: renewal.Add(time.Minute)}, true},
+		{"a second restart", restarted(10*time.Minute, 9*time.Minute, "Error (exit code 137)"), false},
+		{"out of memory", restarted(time.Minute, time.Hour, "OOMKilled (exit code 137)"), false},
+		{"a day later", restarted(24*time.Hour, 48*time.Hour, "Error (exit code 1)"), false},
+		{"before the renewal", restarted(-time.Minute, time.Hour, "Error (exit code 1)"), false},
+	} {
+		if got := isFirstStartAfter(tc.instance, renewal); got != tc.want {
+			t.Errorf("%s: got %t, want %t", tc.name, got, tc.want)
+		}
+	}
+}
