@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,13 +12,9 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// pruningTime is enough for the tens of thousands of revisions that fill a database.
-const pruningTime = 30 * time.Minute
-
 func (a *app) fixHelmHistory() *cobra.Command {
-	var f editFlags
+	var f pruningFlags
 	var history edit.HelmHistory
-	var everywhere bool
 	var kept int
 	cmd := &cobra.Command{
 		Use:   edit.HelmHistoryCommand + " [RELEASE]",
@@ -42,23 +37,16 @@ Exit codes: 0 done, 4 refused or nothing to delete, 5 stopped partway,
 				return usererr.Usagef("expected the name of one RELEASE, or no argument")
 			case kept < 1:
 				return usererr.Usagef("--history-max must be at least 1")
-			case everywhere && cmd.Flags().Changed("namespace"):
-				return usererr.Usagef("--namespace and --all-namespaces cannot be used together")
-			case !cmd.Flags().Changed("timeout"):
-				f.timeout = pruningTime
 			}
-			history.Release = cmp.Or(args...)
-			return a.perform(cmd.Context(), &f, func(c *objectedit.Cluster, namespace string) (txn.Action, error) {
-				if !everywhere {
-					history.Namespace = cmp.Or(namespace, "default")
-				}
+			return a.prune(cmd, &f, func(c *objectedit.Cluster, namespace string) (txn.Action, error) {
+				history.Release, history.Namespace = cmp.Or(args...), namespace
 				return c.PlanHelmPruning(cmd.Context(), &history, kept)
 			})
 		},
 	}
 	f.addCluster(cmd)
 	fs := cmd.Flags()
-	fs.BoolVarP(&everywhere, "all-namespaces", "A", false, "include the releases of all namespaces")
+	fs.BoolVarP(&f.everywhere, "all-namespaces", "A", false, "include the releases of all namespaces")
 	fs.BoolVar(&history.InConfigMaps, "configmaps", false, "the releases are stored in ConfigMaps, not in Secrets")
 	fs.IntVar(&kept, "history-max", edit.KeptRevisions, "keep this many of the newest revisions of each release")
 	for _, name := range []string{"all-namespaces", "configmaps", "history-max"} {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -11,10 +12,34 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
+// pruningTime is enough for the tens of thousands of objects that fill a database.
+const pruningTime = 30 * time.Minute
+
+// pruningFlags are those of the commands that delete many objects.
+type pruningFlags struct {
+	editFlags
+	everywhere bool
+}
+
+// prune performs such a deletion. The plan gets an empty namespace for all namespaces.
+func (a *app) prune(cmd *cobra.Command, f *pruningFlags, plan func(c *objectedit.Cluster, namespace string) (txn.Action, error)) error {
+	if f.everywhere && cmd.Flags().Changed("namespace") {
+		return usererr.Usagef("--namespace and --all-namespaces cannot be used together")
+	}
+	if !cmd.Flags().Changed("timeout") {
+		f.timeout = pruningTime
+	}
+	return a.perform(cmd.Context(), &f.editFlags, func(c *objectedit.Cluster, namespace string) (txn.Action, error) {
+		if f.everywhere {
+			return plan(c, "")
+		}
+		return plan(c, cmp.Or(namespace, "default"))
+	})
+}
+
 func (a *app) fixPrune() *cobra.Command {
-	var f editFlags
+	var f pruningFlags
 	var selection edit.Pruning
-	var everywhere bool
 	cmd := &cobra.Command{
 		Use:   edit.PruneCommand + " RESOURCE",
 		Short: "Delete finished Jobs or a scanner's reports, to make room in etcd",
@@ -35,26 +60,18 @@ Exit codes: 0 done, 4 refused or nothing to delete, 5 stopped partway,
   ktriage fix prune policyreports --all-namespaces --dry-run`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch {
-			case len(args) != 1 || args[0] == "":
+			if len(args) != 1 || args[0] == "" {
 				return usererr.Usagef("expected one RESOURCE, such as jobs or policyreports")
-			case everywhere && cmd.Flags().Changed("namespace"):
-				return usererr.Usagef("--namespace and --all-namespaces cannot be used together")
-			case !cmd.Flags().Changed("timeout"):
-				f.timeout = pruningTime
 			}
-			selection.Resource = args[0]
-			return a.perform(cmd.Context(), &f, func(c *objectedit.Cluster, namespace string) (txn.Action, error) {
-				if !everywhere {
-					selection.Namespace = cmp.Or(namespace, "default")
-				}
+			return a.prune(cmd, &f, func(c *objectedit.Cluster, namespace string) (txn.Action, error) {
+				selection.Resource, selection.Namespace = args[0], namespace
 				return c.PlanPruning(cmd.Context(), &selection)
 			})
 		},
 	}
 	f.addCluster(cmd)
 	fs := cmd.Flags()
-	fs.BoolVarP(&everywhere, "all-namespaces", "A", false, "include the objects of all namespaces")
+	fs.BoolVarP(&f.everywhere, "all-namespaces", "A", false, "include the objects of all namespaces")
 	fs.StringVar(&selection.Prefix, "prefix", "", "only the objects whose names begin with this `text`")
 	fs.StringVar(&selection.CronJob, "cronjob", "", "only the Jobs of the CronJob with this `name`")
 	for _, name := range []string{"all-namespaces", "prefix", "cronjob"} {

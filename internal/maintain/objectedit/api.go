@@ -38,20 +38,35 @@ func (a api) read(ctx context.Context, path string, into any) error {
 	return a.kube.Request(ctx, http.MethodGet, path, "", asJSON, nil, into)
 }
 
-// listAll reads every page of a collection.
-func listAll[T any](ctx context.Context, a api, path string) (items []T, _ error) {
-	for next := ""; ; {
+// asMetadataList keeps the data of Secrets on the server.
+const asMetadataList = asJSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+
+// listPages visits each object of a collection. The query sets the size of a page.
+func listPages[T any](ctx context.Context, a api, collection string, query url.Values, accept string, visit func(T)) error {
+	for {
 		var page struct {
 			Metadata metav1.ListMeta
 			Items    []T
 		}
-		if err := a.read(ctx, path+"?limit=250&continue="+url.QueryEscape(next), &page); err != nil {
-			return nil, err
+		if err := a.kube.Request(ctx, http.MethodGet, collection+"?"+query.Encode(), "", accept, nil, &page); err != nil {
+			return err
 		}
-		if items, next = append(items, page.Items...), page.Metadata.Continue; next == "" {
-			return items, nil
+		for _, o := range page.Items {
+			visit(o)
 		}
+		if page.Metadata.Continue == "" {
+			return nil
+		}
+		query.Set("continue", page.Metadata.Continue)
 	}
+}
+
+// listAll reads every page of a collection.
+func listAll[T any](ctx context.Context, a api, path string) (items []T, _ error) {
+	if err := listPages(ctx, a, path, url.Values{"limit": {"250"}}, asJSON, func(o T) { items = append(items, o) }); err != nil {
+		return nil, err
+	}
+	return items, nil
 }
 
 func (a api) send(ctx context.Context, method, path string, in any) (document, error) {

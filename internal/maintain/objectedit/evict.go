@@ -110,17 +110,8 @@ func (e *Eviction) check(ctx context.Context, pod *corev1.Pod) (replacement *cor
 		return nil, txn.ErrChanged
 	}
 	*pod = *now
-	if pod.Spec.NodeName == "" {
-		template, err := e.templateOf(ctx, pod)
-		if err != nil {
-			return nil, err
-		}
-		if err := e.kube.Request(ctx, http.MethodPost, e.podsPath()+"?dryRun=All", asJSON, asJSON, template, new(corev1.Pod)); rejectsReplacement(err) {
-			return nil, fmt.Errorf("the dry run of its replacement fails: %w", err)
-		}
-		return nil, e.evict(ctx, pod, metav1.DryRunAll)
-	}
-	if why := fit.WhyImmovable(pod); why != "" {
+	isPlaced := pod.Spec.NodeName != ""
+	if why := fit.WhyImmovable(pod); isPlaced && why != "" {
 		return nil, errors.New(why)
 	}
 	template, err := e.templateOf(ctx, pod)
@@ -128,8 +119,12 @@ func (e *Eviction) check(ctx context.Context, pod *corev1.Pod) (replacement *cor
 		return nil, err
 	}
 	replacement = new(corev1.Pod)
-	if err := e.kube.Request(ctx, http.MethodPost, e.podsPath()+"?dryRun=All", asJSON, asJSON, template, replacement); err != nil {
+	err = e.kube.Request(ctx, http.MethodPost, e.podsPath()+"?dryRun=All", asJSON, asJSON, template, replacement)
+	if (isPlaced && err != nil) || rejectsReplacement(err) {
 		return nil, fmt.Errorf("the dry run of its replacement fails: %w", err)
+	}
+	if !isPlaced {
+		replacement = nil
 	}
 	return replacement, e.evict(ctx, pod, metav1.DryRunAll)
 }

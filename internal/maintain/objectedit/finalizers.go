@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"time"
@@ -86,19 +85,7 @@ func (a api) findHeld(ctx context.Context, f *edit.Finalizers) (paths, unlisted 
 
 // eachMetadata visits the metadata of every object of a collection.
 func (a api) eachMetadata(ctx context.Context, path string, visit func(*metav1.PartialObjectMetadata)) error {
-	const accept = asJSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
-	for next := ""; ; {
-		var page metav1.PartialObjectMetadataList
-		if err := a.kube.Request(ctx, http.MethodGet, path+"?limit=500&continue="+url.QueryEscape(next), "", accept, nil, &page); err != nil {
-			return err
-		}
-		for i := range page.Items {
-			visit(&page.Items[i])
-		}
-		if next = page.Continue; next == "" {
-			return nil
-		}
-	}
+	return listPages(ctx, a, path, url.Values{"limit": {"500"}}, asMetadataList, func(o metav1.PartialObjectMetadata) { visit(&o) })
 }
 
 // isHeld reports whether an object was deleted a while ago, and has one of the finalizers.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
 	"path"
 	"slices"
@@ -16,11 +15,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
-	writer "github.com/ktriage/ktriage/remediate/live"
 )
-
-// asMetadataList keeps the data of Secrets on the server.
-const asMetadataList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 
 // A HelmPruning deletes old revisions of Helm releases. It only deletes, so it works during etcd's NOSPACE alarm.
 type HelmPruning struct {
@@ -79,24 +74,11 @@ func (p *HelmPruning) collection(namespace string) string {
 func (p *HelmPruning) list(ctx context.Context, history *edit.HelmHistory) (map[string][]helmRevision, error) {
 	releases := map[string][]helmRevision{}
 	query := url.Values{"labelSelector": {"owner=helm"}, "limit": {"20"}}
-	for {
-		var page struct {
-			Metadata metav1.ListMeta
-			Items    []helmRevision
+	return releases, listPages(ctx, p.api, p.collection(history.Namespace), query, asMetadataList, func(r helmRevision) {
+		if name := r.Labels["name"]; r.version() > 0 && name == cmp.Or(history.Release, name) {
+			releases[r.Namespace+"/"+name] = append(releases[r.Namespace+"/"+name], r)
 		}
-		if err := p.kube.Request(ctx, http.MethodGet, p.collection(history.Namespace)+"?"+query.Encode(), "", asMetadataList, nil, &page); err != nil {
-			return nil, err
-		}
-		for _, r := range page.Items {
-			if name := r.Labels["name"]; r.version() > 0 && name == cmp.Or(history.Release, name) {
-				releases[r.Namespace+"/"+name] = append(releases[r.Namespace+"/"+name], r)
-			}
-		}
-		if page.Metadata.Continue == "" {
-			return releases, nil
-		}
-		query.Set("continue", page.Metadata.Continue)
-	}
+	})
 }
 
 // obsoleteRevisions returns the superseded and failed revisions of one release, apart from the newest few. The last
@@ -127,18 +109,14 @@ func (p *HelmPruning) Preview(ctx context.Context) (lines []string, _ error) {
 
 // Do implements [txn.Action]. It skips a revision that has changed since the plan.
 func (p *HelmPruning) Do(ctx context.Context) (string, error) {
-	deleted := 0
+	d := bulkDeletion{Cluster: p.Cluster, noun: "revision"}
 	for _, release := range slices.Sorted(maps.Keys(p.obsolete)) {
 		for _, r := range p.obsolete[release] {
 			options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &r.UID, ResourceVersion: &r.ResourceVersion}}
-			_, err := p.send(ctx, http.MethodDelete, path.Join(p.collection(r.Namespace), r.Name), options)
-			switch code := writer.StatusCode(err); {
-			case err == nil:
-				deleted++
-			case code != http.StatusNotFound && code != http.StatusConflict:
-				return "", txn.Failed(fmt.Errorf("delete %s/%s, after %s: %w", r.Namespace, r.Name, checks.Count(deleted, "other revision"), err))
+			if err := d.delete(ctx, p.collection(r.Namespace), r.ObjectMeta, options); err != nil {
+				return "", err
 			}
 		}
 	}
-	return "deleted " + checks.Count(deleted, "revision") + "; etcd shrinks after a compaction and a defragmentation", nil
+	return d.result()
 }

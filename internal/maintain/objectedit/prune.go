@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 
@@ -21,7 +19,6 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/load/sample"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
 // A Pruning deletes finished Jobs, or reports about other objects. It only deletes, so it works during etcd's NOSPACE alarm.
@@ -113,25 +110,11 @@ func (p *Pruning) list(ctx context.Context, selection *edit.Pruning) error {
 	if p.isOfJobs() {
 		accept = asJSON
 	}
-	query := url.Values{"limit": {"100"}}
-	for {
-		var page struct {
-			Metadata metav1.ListMeta
-			Items    []prunable
+	return listPages(ctx, p.api, p.resource.path(selection.Namespace), url.Values{"limit": {"100"}}, accept, func(o prunable) {
+		if strings.HasPrefix(o.Name, selection.Prefix) && o.cronJob() == selection.CronJob {
+			p.add(o)
 		}
-		if err := p.kube.Request(ctx, http.MethodGet, p.resource.path(selection.Namespace)+"?"+query.Encode(), "", accept, nil, &page); err != nil {
-			return err
-		}
-		for _, o := range page.Items {
-			if strings.HasPrefix(o.Name, selection.Prefix) && o.cronJob() == selection.CronJob {
-				p.add(o)
-			}
-		}
-		if page.Metadata.Continue == "" {
-			return nil
-		}
-		query.Set("continue", page.Metadata.Continue)
-	}
+	})
 }
 
 // add accepts a report only if it has an owner, which is the object that a scanner has derived it from.
@@ -180,29 +163,17 @@ func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
 func (p *Pruning) Do(ctx context.Context) (string, error) {
 	// The default for Jobs is to orphan their pods, which adds a finalizer. That write fails during the alarm.
 	background := metav1.DeletePropagationBackground
-	deleted, changed := 0, 0
+	d := bulkDeletion{Cluster: p.Cluster, noun: p.resource.Kind}
 	for _, group := range p.groups() {
 		for _, o := range p.obsolete[group] {
 			options := metav1.DeleteOptions{PropagationPolicy: &background, Preconditions: &metav1.Preconditions{UID: &o.UID}}
 			if p.isOfJobs() {
 				options.Preconditions.ResourceVersion = &o.ResourceVersion
 			}
-			_, err := p.send(ctx, http.MethodDelete, path.Join(p.resource.path(o.Namespace), o.Name), options)
-			switch code := writer.StatusCode(err); {
-			case err == nil:
-				deleted++
-			case code == http.StatusConflict:
-				changed++
-			case code != http.StatusNotFound:
-				return "", txn.Failed(fmt.Errorf("delete %s, after %s: %w", path.Join(o.Namespace, o.Name), checks.Count(deleted, "other object"), err))
+			if err := d.delete(ctx, p.resource.path(o.Namespace), o, options); err != nil {
+				return "", err
 			}
 		}
 	}
-	result := "deleted " + checks.Count(deleted, p.resource.Kind)
-	if changed > 0 && deleted == 0 {
-		return "", txn.ErrChanged
-	} else if changed > 0 {
-		result += fmt.Sprintf(", and skipped %d that had changed", changed)
-	}
-	return result + "; etcd shrinks after a compaction and a defragmentation", nil
+	return d.result()
 }

@@ -183,13 +183,19 @@ func TestDeliberateDifferencesStay(t *testing.T) {
 func TestOnlyTheClustersFeaturesAreRestored(t *testing.T) {
 	const scheduler, gated = clusterRoles + "system:kube-scheduler", "system:controller:new-feature"
 	s := newKubeadmServer(t)
-	s.put(clusterRoles+gated, parse(t, "{metadata: {labels: {kubernetes.io/bootstrapping: rbac-defaults}}}"))
+	const backup = "system:controller:job-controller-backup"
+	for _, name := range []string{gated, backup} {
+		s.put(clusterRoles+name, parse(t, "{metadata: {labels: {kubernetes.io/bootstrapping: rbac-defaults}}}"))
+	}
 	s.put(clusterRoles+"system:controller:look-alike", parse(t, "{metadata: {}}"))
 	delete(s.objects, scheduler)
 	s.want(s.restoreDefaults(edit.RBACDefaults{}), "")
 	got := s.rbacText()
 	if got[scheduler] == "" || strings.Contains(got[scheduler], "resource.k8s.io") {
 		t.Errorf("without the API of resource claims, the scheduler's role is\n%s", got[scheduler])
+	}
+	if got[clusterBindings+backup] != "" {
+		t.Error("the copy of a role is bound")
 	}
 	if !strings.Contains(got[clusterBindings+gated], "name: new-feature") {
 		t.Errorf("the binding of a gated controller is\n%s", got[clusterBindings+gated])

@@ -204,20 +204,15 @@ func (a api) eachPod(ctx context.Context, w *workload, visit func(*corev1.Pod)) 
 		return err
 	}
 	query := url.Values{"labelSelector": {selector.String()}, "fieldSelector": {"status.phase!=Failed,status.phase!=Succeeded"}, "limit": {"250"}}
-	for {
-		var page corev1.PodList
-		if err := a.read(ctx, "/api/v1/namespaces/"+w.Metadata.Namespace+"/pods?"+query.Encode(), &page); err != nil {
-			return fmt.Errorf("list its pods: %w", err)
+	err = listPages(ctx, a, "/api/v1/namespaces/"+w.Metadata.Namespace+"/pods", query, asJSON, func(p corev1.Pod) {
+		if p.DeletionTimestamp == nil {
+			visit(&p)
 		}
-		for _, p := range page.Items {
-			if p.DeletionTimestamp == nil {
-				visit(&p)
-			}
-		}
-		if query.Set("continue", page.Continue); page.Continue == "" {
-			return nil
-		}
+	})
+	if err != nil {
+		return fmt.Errorf("list its pods: %w", err)
 	}
+	return nil
 }
 
 // trouble returns why a pod is not ready, or "".

@@ -52,7 +52,9 @@ func (o Objects) WithGated(policy, gatedRoles []Default, hasAccount func(name st
 		}
 	}
 	for _, role := range o.Refs("ClusterRole") {
-		if strings.HasPrefix(role.Name, ControllerPrefix) && o.Get(role).GetLabels()[bootstrapLabel] == bootstrapValue {
+		// A copy, such as system:controller:job-controller-backup, keeps the label.
+		isCopy := slices.ContainsFunc(policy, func(d Default) bool { return d.Name != role.Name && strings.HasPrefix(role.Name, d.Name) })
+		if strings.HasPrefix(role.Name, ControllerPrefix) && o.Get(role).GetLabels()[bootstrapLabel] == bootstrapValue && !isCopy {
 			bind(role)
 		}
 	}
