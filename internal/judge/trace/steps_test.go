@@ -382,3 +382,10 @@ func TestAStatefulSetIsNotScaledBelowARunningPod(t *testing.T) {
 		}
 	}
 }
+
+func TestAPodThatFitsByNowIsReplaced(t *testing.T) {
+	steps := scene{}.workers().waits("web-new-1", "", cpu("1")).advise(t).Steps()
+	if len(steps) == 0 || steps[0].Action == nil || strings.Join(steps[0].Action.Args(), " ") != "fix evict web-new-1 -n shop --unscheduled" {
+		t.Errorf("got %+v, want the eviction of the Pending pod", steps)
+	}
+}

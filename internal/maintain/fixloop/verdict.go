@@ -17,12 +17,13 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// await diagnoses until the problem is fixed or the time is up, and at least once.
+// await diagnoses until the problem is fixed or the time is up, and at least once. A person need not wait that long for the next plan.
 func (l *Loop) await(ctx context.Context, before outcome.Baseline, view run.DoctorOptions, limit time.Duration) outcome.Outcome {
 	before.Repaired = l.Console.Now()
 	view.Node.SSH.Revisit = before.Viewpoints
 	var result outcome.Outcome
 	var obstacle string
+	next := newSequel(l.latest)
 	noteObstacle := func() {
 		if now := result.Evidence[0]; now != obstacle || l.Console.ShowsProgress() {
 			obstacle = now
@@ -39,7 +40,8 @@ func (l *Loop) await(ctx context.Context, before outcome.Baseline, view run.Doct
 		if result.Verdict == outcome.Fixed {
 			result = l.confirmFixed(ctx, before, view, result)
 		}
-		return result.Verdict == outcome.Fixed || ctx.Err() != nil, nil
+		needsNextPlan := l.Interactive && result.Verdict == outcome.NotFixed && next.isDue(result.Remaining, l.Console.Now())
+		return result.Verdict == outcome.Fixed || needsNextPlan || ctx.Err() != nil, nil
 	}, noteObstacle)
 	l.Console.EraseProgress()
 	return result

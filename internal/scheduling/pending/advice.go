@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
@@ -108,7 +109,7 @@ func retryNow(x Group, s subject) []Change {
 	}
 	c := decide("replace the Pending pod, which has never run, so that the scheduler tries it at once",
 		evict(&edit.Eviction{Namespace: s.ns, Pods: []string{s.name}, IsOfUnscheduled: true}))
-	c.Cost = effect.Cost{Confined: true}
+	c.Cost, c.Harm = effect.Cost{Confined: true}, fit.PodOnly
 	return []Change{c}
 }
 

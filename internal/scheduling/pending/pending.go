@@ -262,7 +262,7 @@ func (t Table) Advise(id string) (Group, bool) {
 		return Group{}, false
 	}
 	x := t.grouper.of(w)
-	x.pod, x.Example, x.Pods = w, id, 1
+	x.pod, x.Example, x.Pods, x.Oldest = w, id, 1, t.grouper.ageOf(w)
 	if all := t.grouper.by[x.key]; all != nil {
 		x.Pods, x.owners, x.Workloads, x.More = all.Pods, all.owners, all.Workloads, all.More
 		x.samples = all.samples
@@ -389,13 +389,16 @@ func (g *grouper) of(w pods.Waiter) Group {
 	return x
 }
 
+func (g *grouper) ageOf(w pods.Waiter) Span {
+	if w.Since.IsZero() {
+		return 0
+	}
+	return spanOf(g.in.Waiters.At.Sub(w.Since))
+}
+
 func (g *grouper) add(w pods.Waiter) {
 	x := g.of(w)
-	sample := x
-	age := spanOf(g.in.Waiters.At.Sub(w.Since))
-	if w.Since.IsZero() {
-		age = 0
-	}
+	sample, age := x, g.ageOf(w)
 	t := g.by[x.key]
 	if t == nil {
 		x.owners = map[Workload]int{}
@@ -412,7 +415,7 @@ func (g *grouper) add(w pods.Waiter) {
 	t.Pods++
 	o := workloadOf(w.Namespace, w.Name, w.Owner)
 	g.note(t.key, w)
-	if t.owners[o]++; t.owners[o] == 1 && t.Turn == Unschedulable && len(t.samples) < maxWorkloads {
+	if t.owners[o]++; t.owners[o] == 1 && (t.Turn == Unschedulable || t.fitsNow) && len(t.samples) < maxWorkloads {
 		sample.pod = w
 		t.samples = append(t.samples, sample)
 	}
