@@ -64,26 +64,27 @@ const ownTest = ""
 
 // needs has, for each step, a capture whose golden file depends on it.
 var needs = map[string]string{
-	"excuseUnsampled":     ownTest, // early_test.go
-	"nameLocalLogs":       "recordings/node/node-bad-flag.tar.gz",
-	"refuteDataLoss":      ownTest, // false_damage_test.go of the integration tests
-	"admitFollowUp":       "nodes/peer-port-blocked",
-	"nameAddressedNodes":  "recordings/chronic/kubelet-client-key-swapped.tar.gz",
-	"dropEarlierEffects":  "nodes/peer-port-blocked",
-	"admitProxies":        "recordings/chronic/kube-proxy-context-dropped.tar.gz",
-	"distrustSilence":     "episodes/stall-stops-api-server.tar.gz",
-	"endByState":          "recordings/kubeadm/lease-orphaned-workstation.tar.gz",
-	"weighUndated":        ownTest, // false_damage_test.go of the integration tests
-	"compareRoutes":       "nodes/peer-port-blocked",
-	"locateDelay":         "recordings/postmortems/pm2-apf-level-starved.tar.gz",
-	"endByCause":          "recordings/slow/apiserver-at-cpu-limit.tar.gz",
-	"explainSpace":        "recordings/etcd-helm-history.tar.gz",
-	"isolate":             "nodes/peer-port-blocked",
-	"blameServer":         ownTest, // server_test.go
-	"listChanges":         "recordings/cgroup2/memory-max.tar.gz",
-	"endRestartsByChange": "episodes/certificates-just-renewed.tar.gz",
-	"askOwners":           ownTest, // owners.txtar of the command
-	"awaitReconnect":      ownTest, // reconnect_test.go
-	"acceptThrottled":     ownTest, // throttled_test.go
-	"extendReach":         "recordings/kcm-forbidden.tar.gz",
+	"excuseUnsampled":      ownTest, // early_test.go
+	"nameLocalLogs":        "recordings/node/node-bad-flag.tar.gz",
+	"refuteDataLoss":       ownTest, // false_damage_test.go of the integration tests
+	"admitFollowUp":        "nodes/peer-port-blocked",
+	"nameAddressedNodes":   "recordings/chronic/kubelet-client-key-swapped.tar.gz",
+	"dropEarlierEffects":   "nodes/peer-port-blocked",
+	"admitProxies":         "recordings/chronic/kube-proxy-context-dropped.tar.gz",
+	"distrustSilence":      "episodes/stall-stops-api-server.tar.gz",
+	"endByState":           "recordings/kubeadm/lease-orphaned-workstation.tar.gz",
+	"weighUndated":         ownTest, // false_damage_test.go of the integration tests
+	"compareRoutes":        "nodes/peer-port-blocked",
+	"locateDelay":          "recordings/postmortems/pm2-apf-level-starved.tar.gz",
+	"endByCause":           "recordings/slow/apiserver-at-cpu-limit.tar.gz",
+	"explainSpace":         "recordings/etcd-helm-history.tar.gz",
+	"isolate":              "nodes/peer-port-blocked",
+	"blameServer":          ownTest, // server_test.go
+	"listChanges":          "recordings/cgroup2/memory-max.tar.gz",
+	"endRestartsByChange":  "episodes/certificates-just-renewed.tar.gz",
+	"askOwners":            ownTest, // owners.txtar of the command
+	"awaitReconnect":       ownTest, // reconnect_test.go
+	"explainEtcdReconnect": "ssh/etcd-is-back.tar.gz",
+	"acceptThrottled":      ownTest, // throttled_test.go
+	"extendReach":          "recordings/kcm-forbidden.tar.gz",
 }

@@ -35,6 +35,7 @@ var steps = []step{
 	{apply: Judge.explainSpace},
 	{apply: Judge.isolate},
 	{apply: Judge.blameServer},
+	{apply: Judge.explainEtcdReconnect, needsDiagnosis: true},
 	{apply: Judge.listChanges},
 	{apply: Judge.endRestartsByChange},
 	{apply: Judge.askOwners, needsDiagnosis: true, oneView: true},

@@ -105,3 +105,8 @@ func maySettingCauseRoot(x *pair) bool {
 }
 
 func leadsAgain(x *pair) bool { return x.failure.Search.Run.LeadsAgain() }
+
+// ServerIsBack marks the error of a client whose server works again with its present settings.
+const ServerIsBack c.Flag = "server-is-back"
+
+func rootAwaitsRetry(x *pair) bool { return x.failure.Root.Has(ServerIsBack) }

@@ -10,6 +10,7 @@ var rules = map[Purpose]rule{
 		kinds: []drift.Kind{drift.Setting},
 		rows: []row{
 			refuse(Irrelevant, not(isChanged)),
+			refuse(Irrelevant, rootAwaitsRetry, not(isReportedAsFault)),
 			refuse(Untimely, rootStoppedBeforeChange, not(isReportedAsFault)),
 			// The backend needs the repair. Removing its flag would turn off auditing, authorization or encryption.
 			refuse(Irrelevant, bypassesSlowBackend, not(isReportedAsFault)),
@@ -58,7 +59,7 @@ var rules = map[Purpose]rule{
 	RevertChange: {
 		kinds: []drift.Kind{drift.Setting, drift.WholeFile},
 		rows: []row{
-			never(anyOf(isPending, not(isChanged))),
+			never(anyOf(isPending, not(isChanged), rootAwaitsRetry)),
 			// Somebody has probably raised the limit because of the problem.
 			never(isRaisedLimit),
 			// The drift of the whole file stands for it.
