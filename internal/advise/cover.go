@@ -53,7 +53,7 @@ func (p planner) coverSameMistake(steps []advice.Step) []advice.Step {
 	for _, f := range p.run.Findings {
 		isSame := f.Check == blamed.Check && f.Change != nil && f.Change.Setting == blamed.Change.Setting && f.Change.New == blamed.Change.New
 		isCovered := func(other checks.Finding) bool { return isSameFinding(f, other) }
-		if !isSame || isCovered(blamed) || slices.ContainsFunc(p.problem.Siblings, isCovered) || !p.failsAlike(place.Of(&f)) {
+		if !isSame || isCovered(blamed) || slices.ContainsFunc(p.problem.Siblings, isCovered) || !p.failsAlike(f) {
 			continue
 		}
 		own := p.stepsOf(f)
@@ -69,15 +69,19 @@ func (p planner) coverSameMistake(steps []advice.Step) []advice.Step {
 	return slices.Insert(slices.Clone(steps), end, further...)
 }
 
-// failsAlike reports whether an instance has a present finding with the cause of one of the problem's direct symptoms.
-func (p planner) failsAlike(instance place.Place) bool {
+// failsAlike reports whether the instance with a change has a present finding that names the change, and that has the cause of one
+// of the problem's direct symptoms. A flag can be wrong for one program and right for another, which then fails only as a result.
+func (p planner) failsAlike(change checks.Finding) bool {
+	instance := place.Of(&change)
+	suspect, _ := setup.SuspectOf(change)
 	return instance.Node != "" && slices.ContainsFunc(p.run.Findings, func(f checks.Finding) bool {
 		at := place.Of(&f)
 		isThere := at.Node == instance.Node && slices.Equal(at.Programs, instance.Programs)
 		isAlike := func(s diagnose.Symptom) bool {
 			return s.Of == 0 && identity.Of(s.Finding).Cause == identity.Of(f).Cause
 		}
-		return isThere && f.Status.Bad() && !f.Observation.Over() && f.Change == nil && slices.ContainsFunc(p.problem.Symptoms, isAlike)
+		isPresent := f.Status.Bad() && !f.Observation.Over() && f.Change == nil
+		return isThere && isPresent && setup.MentionsOf(f).Include(suspect) && slices.ContainsFunc(p.problem.Symptoms, isAlike)
 	})
 }
 

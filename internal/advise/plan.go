@@ -75,7 +75,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 
 	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
 	own, refusals := p.stepsOfCheck(p.subject)
-	r := newRanking(p.cover(own), refusals.Rejected)
+	r := newRanking(p.withWebhookRelief(p.cover(own)), refusals.Rejected)
 	p.proposeSurvivor(r)
 	p.proposeConfigEdit(r)
 	p.proposeObjectRevert(r)

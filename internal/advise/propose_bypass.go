@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/advice"
@@ -75,4 +76,25 @@ func onlyWarn(binding *edit.Object) checks.Remedy {
 			GivesUp: "the policy's protection, until you correct the policy and undo this",
 		},
 	}
+}
+
+// withWebhookRelief adds the steps for a webhook whose backend is on a NotReady node, if no command repairs that node.
+// The machine may be gone, and the webhook can block the replacement of its own pod.
+func (p planner) withWebhookRelief(steps []advice.Step) []advice.Step {
+	if p.subject.Finding.Observation.Kind != condition.NodeNotReady || advice.StartsWithCommand(steps) {
+		return steps
+	}
+	for _, s := range p.problem.Symptoms {
+		if s.Of == 0 && s.Status.Bad() && s.Observation.Kind == condition.WebhookBackendMissing {
+			p.subject, p.problem.Siblings = p.run.situationOf(s.Finding), nil
+			relief := slices.DeleteFunc(p.coverObjects(p.stepsOf(s.Finding)), func(step advice.Step) bool { return !isRepair(step) || !step.CanBePasted() })
+			for i := range relief {
+				if !relief[i].Then {
+					relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the node will not be Ready again soon"})
+				}
+			}
+			return append(steps, relief...)
+		}
+	}
+	return steps
 }

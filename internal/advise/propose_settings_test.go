@@ -71,23 +71,29 @@ func TestALinkedSettingIsRevertedFirst(t *testing.T) {
 func TestOneMistakeIsRevertedWhereverItFails(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	const loopback = "https://127.0.0.1:6443"
 	changed := func(node, server string) checks.Finding {
 		v := &checks.Verdict{Status: checks.Info, Target: collectors.Target{Component: collectors.Topology, Name: node, Node: node}}
 		file := &edit.File{Kind: edit.Kubeconfig, Name: "scheduler", Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + node}}}
 		f := checks.Finding(*v.On(condition.Scheduler, node).OnlyRemedy(checks.Remedy{Title: node, Action: file, On: node, Risk: checks.Disruptive}))
-		f.Check, f.Change = "drift", &condition.Change{Setting: "server", New: server}
+		f.Check, f.Change = "drift", &condition.Change{Setting: "server", New: server, Words: [][]string{{server}}}
+		f.Observation.Kind = condition.ConfigChanged
 		return f
 	}
 	failing := func(node string, kind condition.Kind) checks.Finding {
 		f := checks.Finding{Status: checks.Warning}
 		f.Observation.Kind, f.Observation.Entity = kind, condition.Entity{Program: condition.Scheduler, Node: node}
+		if node != "unnamed" {
+			f.Quotes = []checks.Quote{{Text: `Get "https://127.0.0.1:6443/version": tls: failed to verify certificate`}}
+		}
 		return f
 	}
 	findings := []checks.Finding{
-		changed("blamed", "loopback"), failing("blamed", condition.CertNameMismatch),
-		changed("alike", "loopback"), failing("alike", condition.CertNameMismatch),
-		changed("works", "loopback"),
-		changed("other-failure", "loopback"), failing("other-failure", condition.DiskFull),
+		changed("blamed", loopback), failing("blamed", condition.CertNameMismatch),
+		changed("alike", loopback), failing("alike", condition.CertNameMismatch),
+		changed("works", loopback),
+		changed("unnamed", loopback), failing("unnamed", condition.CertNameMismatch),
+		changed("other-failure", loopback), failing("other-failure", condition.DiskFull),
 		changed("other-value", "proxy"), failing("other-value", condition.CertNameMismatch),
 	}
 	run := Run{Snapshot: snapshot, Findings: findings, Checks: []*checks.Check{{ID: "drift"}}}
@@ -98,5 +104,20 @@ func TestOneMistakeIsRevertedWhereverItFails(t *testing.T) {
 	}
 	if want := []string{"blamed", "alike"}; !slices.Equal(got, want) {
 		t.Errorf("got the steps %q, want %q", got, want)
+	}
+}
+
+func TestAWebhookOnADeadNodeKeepsItsRepair(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	node := checks.Finding{Check: "node", Status: checks.Critical}
+	node.Observation.Kind = condition.NodeNotReady
+	bypass := &edit.Object{Resource: "validatingwebhookconfiguration", Name: "guard", Changes: []edit.Change{{Op: edit.Set, Name: "webhooks[name=guard].failurePolicy", Value: "Ignore"}}}
+	v := &checks.Verdict{Check: "webhook", Status: checks.Critical}
+	webhook := checks.Finding(*v.Observes(condition.WebhookBackendMissing).OnlyRemedy(checks.Remedy{Title: "bypass it", Action: bypass, Risk: checks.Disruptive}))
+	run := Run{Snapshot: snapshot, Findings: []checks.Finding{node, webhook}, Checks: []*checks.Check{{ID: "node"}, {ID: "webhook"}}}
+	p := newPlanner(run, diagnose.Problem{Root: node, Symptoms: []diagnose.Symptom{{Finding: webhook}}})
+	if got := p.withWebhookRelief(nil); len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
+		t.Errorf("got %+v, want the bypass on a condition", got)
 	}
 }

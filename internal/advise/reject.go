@@ -104,10 +104,10 @@ func (p planner) rejectGuess(r *ranking) {
 // rejectDangerous rejects the dangerous steps with their further parts, unless the cause is confirmed and present.
 // If it rejects any, it returns the clause with which the report says so.
 func (p planner) rejectDangerous(r *ranking) (withheld string) {
-	isConfirmed := p.problem.Confidence == diagnose.Confirmed
-	if isConfirmed && p.isPresent() {
+	if p.subject.IsConfirmed {
 		return ""
 	}
+	isConfirmed := p.problem.Confidence == diagnose.Confirmed
 	reason := "it is dangerous, and the cause is not confirmed"
 	until := "until the cause is confirmed"
 	if isConfirmed {

@@ -26,15 +26,25 @@ func TestANotReadyNodeExplainsTheBackendOnIt(t *testing.T) {
 		f.Observation.Kind = kind
 		return f
 	}
-	for pod, problems := range map[operator.Pod]int{
-		{Node: "a", State: operator.NotReady}: 1,
-		{Node: "b", State: operator.NotReady}: 2,
-		{Node: "a", State: operator.Crashing}: 2,
+	for _, tc := range []struct {
+		name     string
+		state    operator.State
+		nodes    []string
+		defect   Defect
+		problems int
+	}{
+		{"its only pod is there", operator.NotReady, []string{"a"}, NoDefect, 1},
+		{"it is on another node", operator.NotReady, []string{"b"}, NoDefect, 2},
+		{"a replica on another node fails too", operator.NotReady, []string{"a", "b"}, NoDefect, 2},
+		{"it lacks a permission", operator.NotReady, []string{"a"}, LacksPermission, 2},
+		{"it crashes", operator.Crashing, []string{"a"}, NoDefect, 2},
 	} {
 		findings := []checks.Finding{finding(collectors.Nodes, "a", c.NodeNotReady), finding(collectors.Webhooks, "guard", c.WebhookBackendMissing)}
-		deferToNode(findings, &findings[1], &pod)
-		if got := len(diagnose.Diagnose(findings).Problems); got != problems {
-			t.Errorf("%+v: got %d problems, want %d", pod, got, problems)
+		x := examined{duty: serving}
+		x.Pod, x.Nodes = &operator.Pod{Node: tc.nodes[0], State: tc.state}, tc.nodes
+		x.deferToNodes(findings, &findings[1], fault{defect: tc.defect})
+		if got := len(diagnose.Diagnose(findings).Problems); got != tc.problems {
+			t.Errorf("%s: got %d problems, want %d", tc.name, got, tc.problems)
 		}
 	}
 }

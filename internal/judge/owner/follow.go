@@ -40,7 +40,7 @@ func Follow(
 		case found && x.explains(cause):
 			x.blame(f, cause)
 			adoptWorkload(findings, f, x.Workload.Ref)
-			deferToNode(findings, f, x.Pod)
+			x.deferToNodes(findings, f, cause)
 			controllers = append(controllers, x.as(x.roleAsCause(), cause))
 		case t.duty.isAwaited(): // the finding has its own reason
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
@@ -238,17 +238,20 @@ func adoptWorkload(findings []checks.Finding, cause *checks.Finding, w c.Ref) {
 	}
 }
 
-// deferToNode puts a finding below the NotReady node of its controller's pod, which may be nil. The node lifecycle controller
-// marks every pod of such a node as not Ready, so the workload itself needs no repair.
-func deferToNode(findings []checks.Finding, effect *checks.Finding, pod *operator.Pod) {
-	if pod == nil || pod.State != operator.NotReady {
+// deferToNodes puts a finding below the NotReady nodes that have all the pods of its controller. The node lifecycle controller
+// marks every pod of such a node as not Ready, so a workload without a defect needs no repair of its own.
+func (x examined) deferToNodes(findings []checks.Finding, effect *checks.Finding, cause fault) {
+	if x.Pod == nil || x.Pod.State != operator.NotReady || cause.defect != NoDefect || x.isGuess() {
 		return
 	}
-	for i := range findings {
-		f := &findings[i]
-		if f.Status.Bad() && f.Observation.Kind == c.NodeNotReady && !f.Observation.Logged && f.Target.Name == pod.Node {
-			mark(f, diagnose.GivesReason, "Node "+pod.Node)
-			mark(effect, diagnose.HasReason, "Node "+pod.Node)
-		}
+	notReady := func(node string) int {
+		return slices.IndexFunc(findings, func(f checks.Finding) bool {
+			isAboutNode := f.Target.Name == node || slices.Contains(f.Values(c.Node), node)
+			return f.Status.Bad() && f.Observation.Kind == c.NodeNotReady && !f.Observation.Logged && isAboutNode
+		})
+	}
+	if i := notReady(x.Pod.Node); i >= 0 && !slices.ContainsFunc(x.Nodes, func(node string) bool { return notReady(node) < 0 }) {
+		mark(&findings[i], diagnose.GivesReason, "Node "+x.Pod.Node)
+		mark(effect, diagnose.HasReason, "Node "+x.Pod.Node)
 	}
 }

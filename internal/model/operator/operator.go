@@ -38,10 +38,11 @@ func (l Lead) ID() string {
 // An Examination is what could be read about a controller.
 type Examination struct {
 	Workload    Workload
-	Pods, Ready int    // the workload's pods that have not finished, and those of them that are Ready
-	Pod         *Pod   // the one that was examined; nil if there is none
-	Log         *Log   // of its container; nil if it was not read
-	Usage       *Usage // likewise
+	Pods, Ready int      // the workload's pods that have not finished, and those of them that are Ready
+	Nodes       []string // of those pods that have one
+	Pod         *Pod     // the one that was examined; nil if there is none
+	Log         *Log     // of its container; nil if it was not read
+	Usage       *Usage   // likewise
 
 	at time.Time // by the API server's clock
 }

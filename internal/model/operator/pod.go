@@ -118,6 +118,9 @@ func (l Lead) examine(w Workload, all []*corev1.Pod, now time.Time) (Examination
 		if pods = append(pods, p); p.IsReady {
 			x.Ready++
 		}
+		if p.Node != "" {
+			x.Nodes = append(x.Nodes, p.Node)
+		}
 	}
 	if len(pods) == 0 && w.Name == "" {
 		return x, errNoWorkload

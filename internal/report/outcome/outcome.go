@@ -299,7 +299,8 @@ func stillReported(p *report.Problem) Outcome {
 func (b Baseline) waitingWork(after *report.Report) *report.Young {
 	for i, work := range after.Young {
 		isRelated := work.Check == b.root().Check
-		if b.Namespace != "" && b.Status != checks.Critical { // an outage is not about the namespace that happened to need a pod
+		// An outage is not about the namespace that happened to need a pod, unless its cause is there.
+		if b.Namespace != "" && (b.Status != checks.Critical || entity.Of(b.root().Target).Scope == b.Namespace) {
 			isRelated = entity.Of(work.Target).Scope == b.Namespace
 		}
 		awaitsScheduler := work.Target.Component == collectors.Scheduler && slices.Contains(b.Functions, function.Schedule)

@@ -199,4 +199,8 @@ func TestAWaitingRolloutHoldsUpOnlyTheVerdictOnItsNamespace(t *testing.T) {
 			t.Errorf("after a %s problem: got %v, want %v", status, got, waits)
 		}
 	}
+	changed := Finding{Check: "cause", Target: rollout.Target}
+	if b := (Baseline{Status: checks.Critical, Namespace: "training", Causes: []Finding{changed}}); b.waitingWork(after) == nil {
+		t.Error("the verdict on a critical problem does not wait for the rollout of its own cause")
+	}
 }
