@@ -112,35 +112,22 @@ const unbearableWait = 5 * time.Second
 // the timeout is lowered too, because other requests wait that long for nothing. One that answers in time keeps it.
 func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrowing {
 	waitsItOut := func(h hook) bool { return calls.of(h).Calls.Window.Mean() > 0.75*h.Wait.Seconds() }
-	// A call that ends with the timeout of its request is short, and does not count as failed.
+	// A call that ends with the timeout of its request is shorter, and does not count as failed. A window may have only such calls.
 	answers := func(h hook) bool {
-		return !waitsItOut(h) && 4*calls.of(h).Opened.Window < calls.of(h).Calls.Window.Count
+		x := calls.of(h)
+		mayBeCutOff := x.Calls.Window.Mean() >= 1 && x.Opened.Lifetime > 0
+		return !waitsItOut(h) && !mayBeCutOff && 4*x.Opened.Window < x.Calls.Window.Count
 	}
 	ofBackend := slices.DeleteFunc(slices.Concat(configurations(p)...), func(h hook) bool {
 		return answers(h) || !slices.ContainsFunc(hanging, h.sharesBackend)
 	})
 	timesOut := slices.ContainsFunc(ofBackend, func(h hook) bool { return calls.of(h).Opened.Window > 0 && waitsItOut(h) && h.Wait > time.Second })
-	isUnbearable := totalWait(ofBackend) >= unbearableWait
+	delayingControlPlane := slices.DeleteFunc(slices.Clone(ofBackend), func(h hook) bool { return h.Closed || !h.holdsControlPlane() })
+	isUnbearable := totalWait(delayingControlPlane) >= unbearableWait
 	return func(h hook) narrowing {
 		holds := h.holdsControlPlane()
 		return narrowing{controlPlane: holds, lateAnswers: holds && timesOut && isUnbearable && !h.Closed && !answers(h) && h.Wait > time.Second}
 	}
-}
-
-// totalWait returns how long the control plane's writes wait for those of some hanging webhooks that fail open.
-// Mutating webhooks are called one after the other, and validating ones then all at once.
-func totalWait(hanging []hook) time.Duration {
-	var mutating, validating time.Duration
-	for _, h := range hanging {
-		switch {
-		case h.Closed || !h.holdsControlPlane():
-		case h.Kind == webhooks.Mutating:
-			mutating += h.Wait
-		default:
-			validating = max(validating, h.Wait)
-		}
-	}
-	return mutating + validating
 }
 
 // whileRejecting is the narrowing of a webhook whose calls fail at once. That only matters if it fails closed.

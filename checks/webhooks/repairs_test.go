@@ -3,6 +3,7 @@ package webhooks
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -126,7 +127,13 @@ func TestTheTimeoutsOfOneBackendAddUp(t *testing.T) {
 	).Replace(caseText(t, "webhook-fail-open/hanging"))
 	const mutating = "-- list kube:/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations --\n"
 	configuration := input[strings.Index(input, "metadata: {name: guard}"):strings.Index(input, mutating)]
-	for text, want := range map[string]int{input: 0, strings.Replace(input, mutating, mutating+configuration, 1): 2} {
+	both := strings.Replace(input, mutating, mutating+configuration, 1)
+	// Here the mutating webhook times out, and the requests then end while the validating one waits.
+	cutOff := regexp.MustCompile(`(?m)^.*type="validating".*\n`).ReplaceAllStringFunc(both, func(series string) string {
+		shorter := strings.NewReplacer("} 70.1", "} 14.03", `type="validating"} 10`, `type="validating"} 3`)
+		return strings.Replace(series, `"validating"`, `"admit"`, 1) + shorter.Replace(series)
+	})
+	for text, want := range map[string]int{input: 0, both: 2, cutOff: 2} {
 		findings := checktest.Findings(t, text, FailOpen)
 		repair := strings.Join(firstRepair(findings[slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Status.Bad() })]), "\n")
 		if got := strings.Count(repair, "timeoutSeconds=1"); got != want {

@@ -64,17 +64,11 @@ func timeoutSum(p *checks.Pass) {
 	seen := false
 	for _, w := range writesOf {
 		x := sum{resource: w.resource}
-		var validating time.Duration
 		for c := range each(p) {
 			seen = true
 			for _, h := range c {
 				if !h.Takes(w.group, w.resource, admissionv1.Create, admissionv1.Update) || h.OptIn() || h.reach != nil && h.reach.Namespaces == 0 {
 					continue
-				}
-				if h.Kind == webhooks.Mutating {
-					x.takes += h.Wait
-				} else {
-					validating = max(validating, h.Wait)
 				}
 				x.by = append(x.by, h)
 			}
@@ -82,7 +76,7 @@ func timeoutSum(p *checks.Pass) {
 		if !seen {
 			return // each has said why
 		}
-		x.takes += validating
+		x.takes = totalWait(x.by)
 		sums = append(sums, x)
 	}
 	worst := slices.MaxFunc(sums, func(a, b sum) int { return cmp.Compare(a.takes, b.takes) })
@@ -102,4 +96,18 @@ func timeoutSum(p *checks.Pass) {
 		WithEffect("%s", effect).Note(checks.NoteReason, "the timeouts are %s", checks.List(names, 5)).
 		SawAmount(webhooks.Configured, "timeouts", checks.SpanOf(worst.takes).As("%s", strings.Join(names, ", ")), checks.SpanOf(requestLimit),
 			"k8s.io/apiserver endpoints/handlers/rest.go requestTimeoutUpperBound")
+}
+
+// totalWait returns how long a write waits if all its webhooks time out.
+// Mutating webhooks are called one after the other, and validating ones then all at once.
+func totalWait(hooks []hook) time.Duration {
+	var mutating, validating time.Duration
+	for _, h := range hooks {
+		if h.Kind == webhooks.Mutating {
+			mutating += h.Wait
+		} else {
+			validating = max(validating, h.Wait)
+		}
+	}
+	return mutating + validating
 }
