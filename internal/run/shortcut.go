@@ -92,7 +92,10 @@ func isBadState(f checks.Finding) bool {
 // root is a state too, a confirmed setting, or says why a process exits. A mere symptom is no answer: its cause may show
 // only over the window.
 func isCertain(p diagnose.Problem) bool {
-	isMeasured := func(f checks.Finding) bool { return isBadState(f) && !f.Observation.Logged }
+	isMeasured := func(f checks.Finding) bool {
+		// A missing default role is only advice by itself, and its effects make the problem critical.
+		return (isBadState(f) || f.Has(problemid.OfDefaultRBAC)) && !f.Observation.Logged
+	}
 	isProvenSetting := p.Root.Observation.Kind == condition.ConfigChanged && p.Confidence == diagnose.Confirmed
 	hasFinalRoot := isBadState(p.Root) || p.Root.Observation.Kind == condition.FatalError || isProvenSetting
 	isCriticalCause := p.Status() == checks.Critical && p.Confidence != diagnose.SymptomOnly

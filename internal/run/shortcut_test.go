@@ -11,10 +11,13 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	problemid "github.com/ktriage/ktriage/internal/model/identity"
 )
 
 // evaluateEarly replays a recording as a run that may finish early, and reports whether it did; if not, the result is of no use.
@@ -58,6 +61,16 @@ func TestOnlyACriticalStateEndsARunEarly(t *testing.T) {
 				t.Errorf("%s: %s is listed as unknown, although it was only not sampled", name, f.Check)
 			}
 		}
+	}
+}
+
+func TestAMissingBindingIsCertainAlthoughItsEffectIsNoState(t *testing.T) {
+	root := checks.Finding{Status: checks.Info, Marks: []string{string(problemid.OfDefaultRBAC)}}
+	root.Observation.Kind = condition.ConfigChanged
+	denied := checks.Finding{Status: checks.Critical}
+	denied.Observation.Kind = condition.ScheduleFails
+	if !isCertain(diagnose.Problem{Root: root, Symptoms: []diagnose.Symptom{{Finding: denied}}, Confidence: diagnose.Confirmed}) {
+		t.Error("the run waits for its window")
 	}
 }
 
