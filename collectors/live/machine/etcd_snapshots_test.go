@@ -162,6 +162,14 @@ func TestManySmallBackupsAreOneLargeDirectory(t *testing.T) {
 			t.Errorf("with copies: %v: got %q, want %q", listsCopies, got, want)
 		}
 	}
+
+	files = map[string]string{}
+	addMember("/data/etcd", "a", 900)
+	addMember("/data/copies/1", "a", 900)
+	got := sourceWith(t, files).largestFiles(t.Context(), host.Place{Path: "/data/etcd", Mount: "/data", Size: 4 << 20}, true)
+	if len(got) != 1 || got[0].Path != "/data/copies/1/member" {
+		t.Errorf("got %+v, want the whole copy", got)
+	}
 }
 
 func TestASearchThatRunsOutOfTimeIsIncomplete(t *testing.T) {

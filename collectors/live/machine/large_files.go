@@ -34,6 +34,8 @@ type usageNode struct {
 	children []*usageNode
 	// isVital marks a directory above something that must stay. Nobody must take it for a directory to delete.
 	isVital bool
+	// isWhole marks the copy of a member directory, which is useless without any one of its files.
+	isWhole bool
 }
 
 func (t usageTree) node(name string) *usageNode {
@@ -61,7 +63,7 @@ func (n *usageNode) explain() (found []host.LargeFiles) {
 	for _, child := range n.children {
 		if n.isVital {
 			found = append(found, child.explain()...)
-		} else if 4*child.Size >= 3*n.Size {
+		} else if !n.isWhole && 4*child.Size >= 3*n.Size {
 			return child.explain()
 		}
 	}
@@ -83,14 +85,17 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 	for _, dir := range slices.Concat(managedDirs, []string{data.Mount, data.Path}) {
 		keep(dir)
 	}
+	ids := walMetadata(s.at(path.Join(data.Path, "member/wal")))
 	var entered []string // the shallow ones first
 	enter := func(dir string, e fs.DirEntry) bool {
 		info, err := e.Info()
-		isOfEtcd := s.holdsEtcdFiles(dir) && !(listsCopies && s.isCopyOfMember(dir, data.Path))
-		if err != nil || deviceOf(info) != deviceOf(dataDir) || isOfEtcd || s.holdsWorkloadFiles(dir) {
+		isOfEtcd := s.holdsEtcdFiles(dir)
+		isCopy := isOfEtcd && listsCopies && s.isCopyOfMember(dir, data.Path, ids)
+		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || s.holdsWorkloadFiles(dir) {
 			keep(dir)
 			return false
 		}
+		tree.node(dir).isWhole = isCopy
 		entered = append(entered, dir)
 		return true
 	}
@@ -136,7 +141,7 @@ func (s *Source) holdsWorkloadFiles(dir string) bool {
 
 // isCopyOfMember reports whether a member directory has this member's IDs. One in or beside the data directory does not
 // count, since it is usually what a restore or a move has set aside, and may have writes that exist nowhere else.
-func (s *Source) isCopyOfMember(member, dataDir string) bool {
+func (s *Source) isCopyOfMember(member, dataDir string, ids []byte) bool {
 	stat := func(parts ...string) fs.FileInfo {
 		info, _ := os.Stat(s.at(path.Join(parts...)))
 		return info
@@ -145,7 +150,6 @@ func (s *Source) isCopyOfMember(member, dataDir string) bool {
 	if isNear || os.SameFile(stat(member), stat(dataDir, "member")) {
 		return false
 	}
-	ids := walMetadata(s.at(path.Join(dataDir, "member/wal")))
 	return len(ids) > 0 && bytes.Equal(ids, walMetadata(s.at(path.Join(member, "wal"))))
 }
 
