@@ -45,6 +45,8 @@ func IsRoutine(p c.Program, change Change) bool {
 	switch {
 	case matchesAny(routineSettings, name), matchesAny(tlsSettings, name), AddsOnlyPlainPlugins(change):
 		return true
+	case name == "sidecars": // a further container leaves the program as it is
+		return change.From == ""
 	case name == "image":
 		return IsDowngrade(change.To, change.From)
 	case name == "auto-tls", name == "peer-auto-tls": // the CIS benchmark sets them to their default

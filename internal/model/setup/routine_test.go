@@ -17,6 +17,8 @@ func TestIsRoutine(t *testing.T) {
 		{c.Scheduler, "--kube-api-qps", "", "6", false},
 		{c.Scheduler, "--secure-port", "", "10260", false},
 		{c.Scheduler, "--unheard-of", "", "100", false},
+		{c.Scheduler, "sidecars", "", "shipper", true},
+		{c.APIServer, "sidecars", "kms-plugin", "", false},
 		{c.Scheduler, "image", "kube-scheduler:v1.34.2", "kube-scheduler:v1.34.3", true},
 		{c.Scheduler, "image", "kube-scheduler:v1.34.2", "kube-scheduler:v1.30.0", false},
 		{c.Controllers, "--concurrent-deployment-syncs", "", "0", false},
