@@ -2,6 +2,7 @@ package answer
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -78,11 +79,14 @@ func shorter(p report.Problem) (all []string) {
 
 var acronyms = strings.NewReplacer("rbac", "RBAC", "dns", "DNS", "cni", "CNI", "oom", "OOM", "api ", "API ", "apf", "APF", "cpu", "CPU", "tls", "TLS")
 
+// clauseEnd matches what may follow a whole clause. A parenthesis counts only if the clause does not go on after it.
+var clauseEnd = regexp.MustCompile(`^(?:: |; | because |, so |, but | \((?:[^()]|\([^()]*\))*\)(?:$|[:;,] | because | and ))`)
+
 // leadingClauses returns a headline without its last explanations, the longest first. What is left is more than a name.
 func leadingClauses(headline string) (all []string) {
 	const leastWords = 5
 	for i := len(headline) - 1; i > 0; i-- {
-		isEnd := slices.ContainsFunc([]string{": ", "; ", " because ", ", so ", ", but ", " ("}, func(s string) bool { return strings.HasPrefix(headline[i:], s) })
+		isEnd := clauseEnd.MatchString(headline[i:])
 		lead := headline[:i]
 		isBalanced := strings.Count(lead, `"`)%2 == 0 && strings.Count(lead, "(") == strings.Count(lead, ")") && strings.Count(lead, "{") == strings.Count(lead, "}")
 		if isEnd && isBalanced && len(strings.Fields(lead)) >= leastWords {

@@ -19,3 +19,14 @@ func TestAShortLineSaysWhoseServiceIsMissing(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAShortLineDoesNotEndBeforeItsVerb(t *testing.T) {
+	for headline, want := range map[string][]string{
+		"kube-apiserver on cp-1: 9 of 61 requests (15%) returned 5xx in 10s": nil,
+		"kube-scheduler on cp-1 restarted twice (Error (exit code 2))":       {"kube-scheduler on cp-1 restarted twice"},
+	} {
+		if got := leadingClauses(headline); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", headline, got, want)
+		}
+	}
+}
