@@ -34,7 +34,7 @@ func RunRestore(ctx context.Context, blocks []restore.Block, discardsWrites bool
 			return usererr.Hint(fmt.Errorf("step %d of %d failed (%w):\n%s", i+1, len(blocks), err, output), restoreHint(i, string(output)))
 		}
 		for line := range strings.Lines(string(output)) {
-			if strings.HasSuffix(line, "so it is not compared\n") {
+			if strings.HasSuffix(line, restore.NotCompared+"\n") {
 				fmt.Fprint(out, "      ", line)
 			}
 		}
@@ -45,7 +45,7 @@ func RunRestore(ctx context.Context, blocks []restore.Block, discardsWrites bool
 // restoreHint says how to go on from the block with an index.
 func restoreHint(block int, output string) string {
 	hint := "in place of pasting a block, repeat this command, which continues the restore"
-	if strings.Contains(output, "has writes that the snapshot may lack") {
+	if strings.Contains(output, restore.HasNewerWrites) {
 		hint += "; to give up the newer writes, add --discard-local-writes"
 	}
 	if block > 0 {

@@ -1,5 +1,11 @@
 package restore
 
+// What a block prints about a member's database, after its path.
+const (
+	NotCompared    = "is damaged, so it is not compared"
+	HasNewerWrites = "has writes that the snapshot may lack"
+)
+
 // The scripts can be repeated, and delete only their own temporary files. A node's progress is
 // in its record, so that the steps of two printouts cannot be mixed on it.
 const (
@@ -30,11 +36,11 @@ for db in member/snap/db $(cd "$data" && ls -r member.ktriage-*/snap/db 2>/dev/n
   revision=$(echo "$status" | sed -n 's/^{"hash":.*"revision":\([0-9]*\).*/\1/p')
   if [ -z "$revision" ]; then
     echo "$status" | grep -m1 -E @DAMAGED@ || fail "cannot compare $db; if it is lost, export @DISCARD@=yes: $status"
-    echo "$db is damaged, so it is not compared"; break
+    echo "$db ` + NotCompared + `"; break
   fi
   [ "$revision" -gt 1 ] || continue
   [ "$revision" -gt @UP_TO@ ] && [ "$revision" != @ALSO@ ] || break
-  echo "$db has writes that the snapshot may lack (revision $revision)" >&2
+  echo "$db ` + HasNewerWrites + ` (revision $revision)" >&2
 @KEEP@  fail "hint: they are those of a separate cluster; to give them up, run this and paste the block again (the database is kept):
     on "@LABEL@": export @DISCARD@=yes"
 done

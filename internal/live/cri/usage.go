@@ -16,13 +16,7 @@ func (c Conn) WorkingSet(ctx context.Context, id string) (uint64, error) {
 	return used, err
 }
 
-// ImageFilesystem returns a directory on the file system that holds the images.
-func (c Conn) ImageFilesystem(ctx context.Context) (string, error) {
-	dir, _, err := c.ImageUsage(ctx)
-	return dir, err
-}
-
-// ImageUsage returns that directory, and the bytes that the images take.
+// ImageUsage returns a directory on the file system that holds the images, and the bytes that they take.
 func (c Conn) ImageUsage(ctx context.Context) (dir string, size uint64, _ error) {
 	var b []byte
 	if err := c.Invoke(ctx, "/runtime.v1.ImageService/ImageFsInfo", []byte(nil), &b); err != nil {

@@ -136,7 +136,7 @@ func (n *Node) measure(ctx context.Context, signal evictionSignal) (free, total 
 		return float64(memory.Available - min(memory.Available, n.activePageCache())), float64(memory.Total), nil
 	case imagefsAvailable, imagefsInodes:
 		err := n.runtime(func(conn cri.Conn) (err error) {
-			dir, err = conn.ImageFilesystem(ctx)
+			dir, _, err = conn.ImageUsage(ctx)
 			return err
 		})
 		if err != nil {
