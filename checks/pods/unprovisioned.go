@@ -13,8 +13,8 @@ import (
 )
 
 // unprovisioned reports the pods for which a node is chosen, and whose StorageClass's provisioner fails or is missing.
-// The scheduler says nothing of them for ten minutes.
-func unprovisioned(p *checks.Pass) {
+// The scheduler says nothing of them for ten minutes. It returns those provisioners.
+func unprovisioned(p *checks.Pass) (reported []string) {
 	in := pending.Input{Most: -1}
 	in.Volumes, _ = checks.One(p, pods.Volumes) // without claims and their events, pvc-pending reports them later
 	in.Trail, _ = checks.One(p, pods.LateTrails)
@@ -23,7 +23,6 @@ func unprovisioned(p *checks.Pass) {
 		_, _, waits := pods.Makes(in.Volumes, w)
 		return !waits
 	})
-	var reported []string
 	for _, g := range pending.Groups(in) {
 		_, volume, _ := pods.Makes(in.Volumes, g.Pod())
 		if g.Turn != pending.Volume || g.Blocker == nil || slices.Contains(reported, volume.By) {
@@ -46,13 +45,16 @@ func unprovisioned(p *checks.Pass) {
 		provisioner.Follow(p, v, volume.By, volume.Told.Message)
 		g.Waiters().Cover(graceOf(wait, brief).Apply(v))
 	}
+	return reported
 }
 
-// isPastConflict reports whether the scheduler has retried a write conflict, and now waits for the volume of a group's example.
-// The pod keeps the old error meanwhile.
-func isPastConflict(p *checks.Pass, g pods.Group) bool {
+// onlyAwaitsVolume reports whether the scheduler has chosen a node for a group's example, and its error is no problem of its own.
+// After a write conflict, or a claim that was not in its cache yet, the pod keeps the old error while it waits for the volume.
+func onlyAwaitsVolume(p *checks.Pass, g pods.Group, failedProvisioners []string) bool {
 	volumes, _ := checks.One(p, pods.Volumes)
 	w := exampleOf(p, g)
-	_, _, waits := pods.Makes(volumes, w)
-	return waits && strings.Contains(w.Raw, "the object has been modified")
+	_, volume, waits := pods.Makes(volumes, w)
+	wasRetried := strings.Contains(w.Raw, "the object has been modified") || strings.Contains(w.Raw, "could not find v1.PersistentVolumeClaim")
+	isOfProvisioner := strings.Contains(w.Raw, `"VolumeBinding"`) && slices.Contains(failedProvisioners, volume.By)
+	return waits && (wasRetried || isOfProvisioner)
 }

@@ -76,8 +76,7 @@ func unschedulable(p *checks.Pass) {
 		unlisted(p, gap)
 		return
 	}
-	failing(p, c)
-	unprovisioned(p)
+	failing(p, c, unprovisioned(p))
 	groups, displaced := preempted(p, c.By(pods.Unschedulable))
 	if waiting, held, _ := unclaimed(p, c); held {
 		groups = append(groups, waiting...)
@@ -231,8 +230,8 @@ func waitersOf(g pods.Group) impact.Waiters {
 
 // failing tells of pods at which the scheduler itself met an error: whether they
 // fit on a node nobody knows.
-func failing(p *checks.Pass, c pods.Census) {
-	groups := slices.DeleteFunc(c.By(pods.Failing), func(g pods.Group) bool { return isPastConflict(p, g) })
+func failing(p *checks.Pass, c pods.Census, failedProvisioners []string) {
+	groups := slices.DeleteFunc(c.By(pods.Failing), func(g pods.Group) bool { return onlyAwaitsVolume(p, g, failedProvisioners) })
 	if len(groups) == 0 {
 		return
 	}
@@ -246,7 +245,8 @@ func failing(p *checks.Pass, c pods.Census) {
 		About(severalPods).Quote(reason.Verbatim(cmp.Or(exampleOf(p, groups[0]).Raw, because(p, groups[0])))).
 		SawAmount(pods.Pending, "not placed for an error", checks.CountOf(all.Count), checks.CountOf(0), "").
 		SawAmount(pods.Pending, "oldest", checks.SpanOf(all.Oldest), checks.SpanOf(brief), firmSource).
-		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds()).Mark("scheduler-error")
+		Number("pods", float64(all.Count)).Number("oldest", all.Oldest.Seconds()).Mark("scheduler-error").
+		With(identity.Reason, "scheduler-error").With(identity.Workload, workloadsIn(p, groups[0])...)
 	for _, g := range groups[1:min(len(groups), 3)] {
 		v.Quote(checks.Quote{Text: because(p, g), Writer: "pod " + g.Example, Count: g.Count})
 	}
