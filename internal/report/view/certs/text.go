@@ -68,7 +68,8 @@ func together(rows []Row, at time.Time) []Row {
 	var out []Row
 	for _, r := range rows {
 		isSameFile := func(o Row) bool {
-			return r.Node != "" && o.Node != "" && o.Of == r.Of && o.DaysLeft == r.DaysLeft && o.left(at) == r.left(at)
+			isOnOtherNode := r.Node != "" && o.Node != "" && !slices.Contains(strings.Split(o.Node, ", "), r.Node)
+			return isOnOtherNode && o.Of == r.Of && o.Kind == r.Kind && o.DaysLeft == r.DaysLeft && o.left(at) == r.left(at)
 		}
 		if i := slices.IndexFunc(out, isSameFile); i >= 0 {
 			out[i].Node += ", " + r.Node

@@ -53,3 +53,17 @@ func TestConfiguredWarningPeriod(t *testing.T) {
 		t.Errorf("got\n%swant %q", &s, want)
 	}
 }
+
+func TestTheCertificatesOfOneFileKeepTheirRows(t *testing.T) {
+	var rows []Row
+	for _, node := range []string{"a", "b"} {
+		rows = append(rows, Row{Kind: CA, Of: "/kubelet.crt", Node: node}, Row{Kind: Serving, Of: "/kubelet.crt", Node: node})
+	}
+	var got []string
+	for _, r := range together(rows, time.Time{}) {
+		got = append(got, r.name())
+	}
+	if want := "CA in /kubelet.crt on a and b; serving certificate in /kubelet.crt on a and b"; strings.Join(got, "; ") != want {
+		t.Errorf("got %q, want %s", got, want)
+	}
+}
