@@ -20,9 +20,14 @@ func (r reading) duringBoot() bool {
 	return retried && early && r.Precision() < condition.Suggests
 }
 
+// isRace reports whether the next attempt usually does not meet an error, which may stand alone or explain another message.
+func (r reading) isRace() bool {
+	return (r.Error.Has(interpret.Race) || r.Entry.Has(interpret.Race)) && !r.Entry.Has(interpret.Retried)
+}
+
 // momentaryRace reports whether all lines of an error that a retry usually clears lie within a moment, however many they are.
 func (r reading) momentaryRace() bool {
 	h := r.hit
 	isDatedLog := !h.Last.IsZero() && h.Object == ""
-	return r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && isDatedLog && h.Last.Sub(h.First) < moment
+	return r.isRace() && isDatedLog && h.Last.Sub(h.First) < moment
 }

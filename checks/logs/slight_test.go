@@ -3,6 +3,7 @@ package logs
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -78,4 +79,14 @@ func liveCourse(component, line string, seconds []int) string {
 		course += ": " + x.Reason
 	}
 	return course
+}
+
+func TestAKeyPairThatIsBeingReplaced(t *testing.T) {
+	const line = `"Unhandled Error" err="key failed with : tls: private key does not match public key"`
+	if got := liveCourse("kube-apiserver", line, []int{595}); got != "no problem" {
+		t.Errorf("one line: got %q, want no problem", got)
+	}
+	if got := liveCourse("kube-apiserver", line, every(10, 300, 599)); !strings.HasPrefix(got, "ongoing") {
+		t.Errorf("retries that keep failing: got %q, want an ongoing problem", got)
+	}
 }

@@ -209,7 +209,7 @@ func (r reading) excuse(s logs.Span) string {
 	case stopsInstaller, r.hit.Holds && !r.Entry.Has(interpret.Frequent):
 	case r.passed(s) && !r.hit.Grave():
 		return "the error appears only early in the log"
-	case r.Error.Has(interpret.Race) && !r.Entry.Has(interpret.Retried) && s.Count < manyLines && !r.persists(s): // else its lines are the retries
+	case r.isRace() && s.Count < manyLines && !r.persists(s): // else its lines are the retries
 		return "a retry usually succeeds, and no object appears to be held up"
 	case r.tooFew(s) && !r.fillsInput() && !r.quotedWithOtherSigns():
 		return tooFewLines

@@ -76,12 +76,14 @@ doctor's exit codes apply too; 5 takes precedence.`,
 			}
 			defer d.Close()
 			nf.SSH.Deep = deep
-			o, err := a.OpenWithSSH(cmd.Context(), f.options(), nf.SSH)
+			open := func() (*run.Origin, error) { return a.OpenWithSSH(cmd.Context(), f.options(), nf.SSH) }
+			o, err := open()
 			if err != nil {
 				return err
 			}
 			defer o.Close()
-			rep := d.Diagnose(cmd.Context(), o, run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...), Partial: len(sel.only) > 0})
+			job := run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...), Partial: len(sel.only) > 0}
+			rep := d.DiagnoseSettled(cmd.Context(), o, job, open)
 			sent := d.Deliver(cmd.Context(), rep)
 			fmt.Fprintf(a.Stdout, "%s: %s, %d new%s%s\n", rep.Status, checks.Count(len(rep.Problems), "problem"), sent.New, sent.Episodes, sent.Places)
 			a.WarnOfAccess(rep)

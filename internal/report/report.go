@@ -50,7 +50,7 @@ type Report struct {
 	Findings []Finding       `json:"findings"`
 	Totals   Totals          `json:"totals"`
 	Cost     collectors.Cost `json:"cost"`
-	// Restarts are the starts of control-plane processes with which one of the ended problems coincides.
+	// Restarts are the starts of control-plane processes that are still settling, or with which one of the ended problems coincides.
 	Restarts []Restart `json:"restarts,omitempty"`
 	// Suppressions lists the active and expired
 	// suppressions, whether or not they matched a finding.

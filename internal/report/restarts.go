@@ -35,30 +35,29 @@ func (r Restart) Covers(p Period) bool {
 	return !p.From.Before(r.At.Add(-stopping)) && !p.To.After(r.At.Add(settling))
 }
 
-// restartsAround returns the starts with which one of the problems ended.
+// restartsAround returns the starts with which one of the problems ended, and the planned ones that are still settling.
 func restartsAround(s *collectors.Snapshot, ended []Problem) (restarts []Restart) {
 	instances, _ := cluster.Instances.One(s)
 	for _, i := range instances {
 		r := Restart{Program: condition.Program(i.Role), Node: i.Node, At: i.Started.UTC()}
+		chain, gap := inventory.Served.Of(s, inventory.Server{Kind: inventory.APIServer, Name: i.Node, Node: i.Node}.Target())
+		if gap == nil && len(chain) > 0 {
+			r.Planned = slices.ContainsFunc(IssueTimes(chain.Leaf()), func(at time.Time) bool { return isFirstStartAfter(i, at) })
+		}
 		endsWithIt := func(p Period) bool { return r.Covers(Period{From: p.To, To: p.To}) }
-		if slices.ContainsFunc(ended, func(p Problem) bool { return slices.ContainsFunc(p.Times(), endsWithIt) }) {
-			r.Planned = slices.ContainsFunc(renewals(s, i.Node), func(at time.Time) bool { return isFirstStartAfter(i, at) })
+		isSettling := r.Planned && i.Restarts > 0 && endsWithIt(Period{To: s.At})
+		if isSettling || slices.ContainsFunc(ended, func(p Problem) bool { return slices.ContainsFunc(p.Times(), endsWithIt) }) {
 			restarts = append(restarts, r)
 		}
 	}
 	return restarts
 }
 
-// renewals returns the times at which the certificate of a node's API server may have been issued. kubeadm backdates it by five
-// minutes. Before 1.31 it copied the CA's notBefore, and the certificate expired after 365 days.
+// IssueTimes returns when kubeadm may have issued a certificate. It backdates notBefore by five minutes. Before 1.31 it copied
+// the CA's notBefore, and the certificate expired after 365 days.
 // Source: k8s.io/kubernetes, cmd/kubeadm/app/phases/certs/renewal and app/util/pkiutil.
-func renewals(s *collectors.Snapshot, node string) []time.Time {
-	chain, gap := inventory.Served.Of(s, inventory.Server{Kind: inventory.APIServer, Name: node, Node: node}.Target())
-	if gap != nil || len(chain) == 0 {
-		return nil
-	}
-	leaf := chain.Leaf()
-	return []time.Time{leaf.NotBefore.Add(5 * time.Minute), leaf.NotAfter.Add(-365 * 24 * time.Hour)}
+func IssueTimes(c collectors.Cert) []time.Time {
+	return []time.Time{c.NotBefore.Add(5 * time.Minute), c.NotAfter.Add(-365 * 24 * time.Hour)}
 }
 
 func isFirstStartAfter(i cluster.Instance, renewal time.Time) bool {

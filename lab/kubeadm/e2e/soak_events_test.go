@@ -118,8 +118,9 @@ var soakRoutines = []soakEvent{
 		end:   "ready default web",
 	},
 	{
-		name: "a certificate renewal",
-		begin: `kubeadm certs renew all
+		name: "a certificate renewal", // it begins during a run, which then sees the restarts
+		begin: `until grep -qsa '^/ktriage.report' /proc/[0-9]*/cmdline; do sleep 1; done; sleep 2
+			kubeadm certs renew all
 			for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
 				crictl stop --timeout 10 $(crictl ps -q --name "^$name$")
 				until crictl ps -q --name "^$name$" | grep -q .; do sleep 1; done

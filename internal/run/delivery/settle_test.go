@@ -1,0 +1,46 @@
+package delivery
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/report"
+	rt "github.com/ktriage/ktriage/internal/report/reporttest"
+)
+
+func TestARunWaitsOutARestartButNotAnOutage(t *testing.T) {
+	for troubleLasts, want := range map[time.Duration]time.Duration{0: 0, 50 * time.Second: time.Minute, time.Hour: 160 * time.Second} {
+		latest := rt.RunAt("0s")
+		hasNews := func(r *report.Report) bool { return r.StartedAt.Sub(rt.Noon) < troubleLasts }
+		got := repeatWhile(latest, hasNews, func() *report.Report {
+			latest = rt.RunAt(latest.FinishedAt().Add(restartPause).Sub(rt.Noon).String())
+			return latest
+		})
+		if began := got.StartedAt.Sub(rt.Noon); began != want {
+			t.Errorf("trouble for %s: got the run after %s, want %s", troubleLasts, began, want)
+		}
+	}
+}
+
+func TestWasJustRenewed(t *testing.T) {
+	const backdate, year = 5 * time.Minute, 365 * 24 * time.Hour
+	issued := func(ago time.Duration) collectors.Cert {
+		return collectors.Cert{NotBefore: rt.Noon.Add(-ago - backdate), NotAfter: rt.Noon.Add(year - ago)}
+	}
+	oldCA := issued(300 * 24 * time.Hour)
+	for _, tc := range []struct {
+		name     string
+		leaf, ca collectors.Cert
+		want     bool
+	}{
+		{"a minute ago", issued(time.Minute), oldCA, true},
+		{"by kubeadm before 1.31", collectors.Cert{NotBefore: oldCA.NotBefore, NotAfter: issued(time.Minute).NotAfter}, oldCA, true},
+		{"an hour ago", issued(time.Hour), oldCA, false},
+		{"a new cluster", issued(time.Minute), issued(time.Minute), false},
+	} {
+		if got := wasJustRenewed(tc.leaf, []collectors.Cert{tc.ca}, rt.Noon); got != tc.want {
+			t.Errorf("%s: got %t, want %t", tc.name, got, tc.want)
+		}
+	}
+}
