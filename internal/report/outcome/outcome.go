@@ -263,7 +263,9 @@ func (b Baseline) isContinuedBy(p report.Problem, functions []function.Status) b
 	}
 	sharesSymptom := overlap(findings, b.Symptoms)
 	if p.Status.Severity() < b.Status.Severity() {
-		return sharesSymptom && p.Confidence != diagnose.Confirmed
+		// While nothing is scheduled, a pod that fits no node looks like a symptom.
+		isSchedulersVerdict := p.Condition == condition.PodsUnschedulable && slices.Contains(b.Functions, function.Schedule)
+		return sharesSymptom && p.Confidence != diagnose.Confirmed && !isSchedulersVerdict
 	}
 	sharesTarget := p.Target.Name != "" && p.Target.Is(b.root().Target)
 	sharesNamespace := b.Namespace != "" && p.Affected.Namespace == b.Namespace

@@ -204,3 +204,17 @@ func TestAWaitingRolloutHoldsUpOnlyTheVerdictOnItsNamespace(t *testing.T) {
 		t.Error("the verdict on a critical problem does not wait for the rollout of its own cause")
 	}
 }
+
+func TestAPodThatFitsNoNodeDoesNotContinueAnOutageOfTheScheduler(t *testing.T) {
+	pod := problem("pod", "unschedulable", other, checks.Warning)
+	pod.Condition, pod.Confidence = condition.PodsUnschedulable, diagnose.Likely
+	for impaired, want := range map[function.Function]bool{function.Schedule: false, function.Admit: true} {
+		b := Baseline{
+			Status: checks.Critical, Functions: []function.Function{impaired},
+			Causes: []Finding{{Check: "cause"}}, Symptoms: []Finding{{pod.Check, pod.Target}},
+		}
+		if got := b.isContinuedBy(pod, nil); got != want {
+			t.Errorf("after an outage of %s: got %t, want %t", impaired, got, want)
+		}
+	}
+}
