@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 )
 
-const doorPrefix = "service/"
-
 // A Door is where the API server calls something: a port of a Service. It is
 // the target of what is asked there.
 func (s Service) Door() collectors.Target {
-	return collectors.Target{Component: collectors.Webhooks, Name: doorPrefix + s.ID() + ":" + itoa(s.Port)}
+	return collectors.Target{Component: collectors.Webhooks, Name: "service/" + s.ID() + ":" + itoa(s.Port)}
 }
 
 // ServerName is the name by which the API server verifies who answers.
@@ -53,8 +50,9 @@ var Shown = &collectors.Fact[certificates.Chain]{
 			return nil
 		}
 		backends, _ := Backends.One(s)
-		id, _, _ := strings.Cut(strings.TrimPrefix(t.Name, doorPrefix), ":")
-		return []collectors.Request{{Verb: collectors.Greet, URL: t.Addr, PodIP: backends[id].Pods[0].IP}}
+		called := Called(s)
+		service := called[slices.IndexFunc(called, func(x Service) bool { return x.Door().Name == t.Name })]
+		return []collectors.Request{{Verb: collectors.Greet, URL: t.Addr, PodIP: backends[service.ID()].Pods[0].IP}}
 	},
 	Read: func(rs []collectors.Answered) (certificates.Chain, error) {
 		if len(rs) == 0 {

@@ -8,7 +8,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 )
@@ -42,11 +41,7 @@ func isRefusedByEtcd(f checks.Finding) bool {
 func blameReconnect(cause, root *checks.Finding, node string, age time.Duration) {
 	cause.Observation.Says = c.NamesCause
 	cause.Marks = append(slices.Clip(cause.Marks), string(link.ServerIsBack))
-	cause.Revise().WithCause("it has not yet reconnected to etcd, which started %s ago and is healthy", checks.Span(age)).OnlyRemedy(checks.Remedy{
-		Title:  "restart kube-apiserver, so that it connects at once",
-		Unless: "you can wait up to " + checks.Span(etcdRetry-age) + " for its next attempt",
-		Action: &edit.File{Kind: edit.RestartComponent, Name: string(c.APIServer)}, On: node, Risk: checks.Disruptive,
-	})
+	cause.Revise().WithCause("it has not yet reconnected to etcd, which started %s ago and is healthy", checks.Span(age))
 	if cause != root {
 		cause.Marks = append(cause.Marks, diagnose.GivesReason.Mark("etcd on "+node))
 		root.Marks = append(slices.Clip(root.Marks), diagnose.HasReason.Mark("etcd on "+node))

@@ -8,8 +8,11 @@ import (
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/model/addon"
 )
@@ -23,6 +26,7 @@ func withRemedies(r judge.Result) judge.Result {
 		addBottleneckRemedies(&r.Findings[i])
 		keepInstalledNetwork(&r.Findings[i], daemonSets)
 		restartNetworkAgent(&r.Findings[i], daemonSets)
+		hastenReconnect(&r.Findings[i])
 		for _, namespace := range r.Findings[i].Values(owner.InadmissibleIn) {
 			setRemedies(&r.Findings[i], repair.OfQueue(namespace))
 		}
@@ -40,6 +44,19 @@ func withRemedies(r judge.Result) judge.Result {
 	}
 	r.Controllers = nil
 	return r
+}
+
+// hastenReconnect is for an API server whose etcd is back.
+func hastenReconnect(f *checks.Finding) {
+	if !f.Has(link.ServerIsBack) {
+		return
+	}
+	_, node := diagnose.Locate(*f)
+	setRemedies(f, []checks.Remedy{{
+		Title:  "restart kube-apiserver, so that it connects at once",
+		Unless: "you can wait about two minutes for its next attempt",
+		Action: &edit.File{Kind: edit.RestartComponent, Name: string(condition.APIServer)}, On: node, Risk: checks.Disruptive,
+	}})
 }
 
 // useNodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
