@@ -82,6 +82,9 @@ doctor's exit codes apply too; 5 takes precedence.`,
 				return err
 			}
 			defer o.Close()
+			if !f.Kube.Rereadable() {
+				open = nil
+			}
 			job := run.Job{Checks: run.AtDepth(chosen, deep || o.Deep, sel.only...), Partial: len(sel.only) > 0}
 			rep := d.DiagnoseSettled(cmd.Context(), o, job, open)
 			sent := d.Deliver(cmd.Context(), rep)

@@ -26,8 +26,9 @@ const (
 	stopping = 2 * time.Minute
 	// settling is how long its clients may take to recover. An add-on loses its Lease, exits, and waits for its back-off.
 	settling = 3 * time.Minute
-	// renewalToRestart is how soon after a renewal the processes are restarted.
-	renewalToRestart = 30 * time.Minute
+	// These are how soon after a renewal the processes are restarted, or their pods replaced.
+	renewalToRestart     = 30 * time.Minute
+	renewalToReplacement = 10 * time.Minute
 )
 
 // Covers reports whether a period began and ended with the restart.
@@ -60,8 +61,12 @@ func IssueTimes(c collectors.Cert) []time.Time {
 	return []time.Time{c.NotBefore.Add(5 * time.Minute), c.NotAfter.Add(-365 * 24 * time.Hour)}
 }
 
+// isFirstStartAfter requires a process that was told to stop. A pod that was replaced does not say how its predecessor ended, or when that began.
 func isFirstStartAfter(i cluster.Instance, renewal time.Time) bool {
 	delay := i.Started.Sub(renewal)
-	previousStart := i.LastExited.Add(-i.LastRan)
-	return 0 <= delay && delay <= renewalToRestart && previousStart.Before(renewal) && !strings.Contains(i.LastExit, "OOMKilled")
+	if i.LastExit == "" {
+		return 0 <= delay && delay <= renewalToReplacement
+	}
+	wasStopped := slices.Contains([]string{"0", "137", "143"}, i.LastExitCode) && !strings.Contains(i.LastExit, "OOMKilled")
+	return 0 <= delay && delay <= renewalToRestart && i.LastExited.Add(-i.LastRan).Before(renewal) && wasStopped
 }

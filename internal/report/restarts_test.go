@@ -1,6 +1,7 @@
 package report
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -10,7 +11,8 @@ import (
 func TestOnlyTheFirstStartAfterARenewalIsPlanned(t *testing.T) {
 	renewal := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	restarted := func(after, previousRun time.Duration, exit string) cluster.Instance {
-		return cluster.Instance{Started: renewal.Add(after), LastExited: renewal.Add(after - time.Second), LastRan: previousRun, LastExit: exit}
+		code := strings.TrimSuffix(exit[strings.LastIndex(exit, " ")+1:], ")")
+		return cluster.Instance{Started: renewal.Add(after), LastExited: renewal.Add(after - time.Second), LastRan: previousRun, LastExit: exit, LastExitCode: code}
 	}
 	for _, tc := range []struct {
 		name     string
@@ -19,10 +21,12 @@ func TestOnlyTheFirstStartAfterARenewalIsPlanned(t *testing.T) {
 	}{
 		{"stopped after the renewal", restarted(time.Minute, time.Hour, "Error (exit code 137)"), true},
 		{"replaced by an upgrade", cluster.Instance{Started: renewal.Add(time.Minute)}, true},
+		{"replaced by a later edit", cluster.Instance{Started: renewal.Add(20 * time.Minute)}, false},
+		{"a panic", restarted(time.Minute, time.Hour, "Error (exit code 2)"), false},
 		{"a second restart", restarted(10*time.Minute, 9*time.Minute, "Error (exit code 137)"), false},
 		{"out of memory", restarted(time.Minute, time.Hour, "OOMKilled (exit code 137)"), false},
-		{"a day later", restarted(24*time.Hour, 48*time.Hour, "Error (exit code 1)"), false},
-		{"before the renewal", restarted(-time.Minute, time.Hour, "Error (exit code 1)"), false},
+		{"a day later", restarted(24*time.Hour, 48*time.Hour, "Error (exit code 137)"), false},
+		{"before the renewal", restarted(-time.Minute, time.Hour, "Error (exit code 137)"), false},
 	} {
 		if got := isFirstStartAfter(tc.instance, renewal); got != tc.want {
 			t.Errorf("%s: got %t, want %t", tc.name, got, tc.want)

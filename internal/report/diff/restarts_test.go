@@ -27,6 +27,8 @@ func TestARestartStandsForWhatEndedWithIt(t *testing.T) {
 		return p
 	}
 	brief, stall := rejected("20m20s", "21m"), rt.Stall(rt.Period("19m", "20m"))
+	outage := stall
+	outage.WasCritical = true
 	for _, tc := range []struct {
 		name           string
 		planned        bool
@@ -36,6 +38,7 @@ func TestARestartStandsForWhatEndedWithIt(t *testing.T) {
 		{"a planned restart", true, nil, []report.Problem{restart, brief, stall}, nil},
 		{"trouble that began long before it", true, nil, []report.Problem{restart, rejected("16m", "21m")}, []checks.ID{brief.Check}},
 		{"trouble that outlasted it", true, nil, []report.Problem{restart, rejected("20m", "26m")}, []checks.ID{brief.Check}},
+		{"an outage while one of several restarts", true, nil, []report.Problem{restart, outage}, []checks.ID{stall.Check}},
 		{"a crash", false, nil, []report.Problem{restart, brief}, []checks.ID{restart.Check}},
 		{"what may have caused the crash", false, nil, []report.Problem{restart, stall}, []checks.ID{restart.Check, stall.Check}},
 		{"a crash that no problem mentions", false, nil, []report.Problem{brief}, []checks.ID{brief.Check}},

@@ -2,9 +2,12 @@ package delivery
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/report"
@@ -22,13 +25,15 @@ const (
 
 // DiagnoseSettled is [Delivery.Diagnose] for a single run. If that would announce something while the control plane restarts, it
 // is repeated until that has passed. Otherwise it could announce a passing state, and then fail to store that it has done so.
-// Each repetition takes a new origin from open.
+// Each repetition takes a new origin from open, which is nil if there can be only one. A capture is that of the first run.
 func (d *Delivery) DiagnoseSettled(ctx context.Context, o *run.Origin, j run.Job, open func() (*run.Origin, error)) *report.Report {
 	first := d.Diagnose(ctx, o, j)
-	if o.Meta != nil || !d.hasNews(first) || !isRestarting(ctx, first, open) {
+	if o.Meta != nil || open == nil || !d.hasNews(first) || !isRestarting(ctx, first, open) {
 		return first
 	}
 	d.env.Note("the control plane seems to be restarting; waiting for up to %.0f minutes before announcing anything", restartPatience.Minutes())
+	ctx, cancel := context.WithTimeout(ctx, restartPatience-first.FinishedAt().Sub(first.StartedAt))
+	defer cancel()
 	return repeatWhile(first, d.hasNews, func() *report.Report {
 		if run.Sleep(ctx, restartPause) != nil {
 			return nil
@@ -38,7 +43,11 @@ func (d *Delivery) DiagnoseSettled(ctx context.Context, o *run.Origin, j run.Job
 			return nil
 		}
 		defer again.Close()
-		if rep := d.Diagnose(ctx, again, j); ctx.Err() == nil {
+		rep, _ := d.diagnose(ctx, again, j, func(j run.Job) (*report.Report, error) {
+			rep, _ := d.env.Diagnose(ctx, again, j)
+			return rep, nil
+		})
+		if ctx.Err() == nil {
 			return rep
 		}
 		return nil
@@ -46,6 +55,7 @@ func (d *Delivery) DiagnoseSettled(ctx context.Context, o *run.Origin, j run.Job
 }
 
 // repeatWhile returns the first report without news or, after restartPatience, the latest. next returns nil if it gives up.
+// If the API server stays away, a critical report from before that says more. Episodes are kept, as a restart resets their counters.
 func repeatWhile(first *report.Report, hasNews func(*report.Report) bool, next func() *report.Report) *report.Report {
 	latest := first
 	for hasNews(latest) && latest.FinishedAt().Add(restartPause).Sub(first.StartedAt) < restartPatience {
@@ -55,8 +65,18 @@ func repeatWhile(first *report.Report, hasNews func(*report.Report) bool, next f
 		}
 		latest = rep
 	}
+	if !reachedAPI(latest) && reachedAPI(first) && first.Status == checks.Critical {
+		return first
+	}
+	for _, p := range first.Ended {
+		if !slices.ContainsFunc(slices.Concat(latest.Problems, latest.Ended), p.Is) {
+			latest.Ended = append(latest.Ended, p)
+		}
+	}
 	return latest
 }
+
+func reachedAPI(rep *report.Report) bool { return rep.Cluster.Version != "" }
 
 func (d *Delivery) hasNews(rep *report.Report) bool {
 	return slices.ContainsFunc(incident.Follow(incident.In(d.before), rep), func(x incident.Followed) bool {
@@ -77,7 +97,9 @@ func isRestarting(ctx context.Context, rep *report.Report, open func() (*run.Ori
 	defer o.Close()
 	reply, err := o.Source.Fetch(ctx, collectors.Request{Verb: collectors.Greet, URL: "kube:/"})
 	if err != nil {
-		return rep.Cluster.Version != ""
+		gap, _ := errors.AsType[*collectors.Gap](err)
+		isAway := gap != nil && (gap.Reason == collectors.Unreachable || gap.Reason == collectors.Timeout)
+		return isAway && reachedAPI(rep) && !strings.HasPrefix(rep.Cluster.Server, "http://")
 	}
 	reply.Body.Close()
 	access, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, now, 0, collectors.Options{}, cluster.HowReached).Snapshot)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
 	rt "github.com/ktriage/ktriage/internal/report/reporttest"
@@ -20,6 +21,21 @@ func TestARunWaitsOutARestartButNotAnOutage(t *testing.T) {
 		if began := got.StartedAt.Sub(rt.Noon); began != want {
 			t.Errorf("trouble for %s: got the run after %s, want %s", troubleLasts, began, want)
 		}
+	}
+}
+
+func TestARepetitionLosesNothingThatTheFirstRunFound(t *testing.T) {
+	repeat := func(first, later *report.Report) *report.Report {
+		first.Cluster.Version = "v1.34.3"
+		return repeatWhile(first, func(r *report.Report) bool { return r == first }, func() *report.Report { return later })
+	}
+	cause, blind := rt.RunAt("0s"), rt.RunAt("20s")
+	cause.Status, blind.Cluster.Version = checks.Critical, ""
+	if repeat(cause, blind) != cause {
+		t.Error("a run without the API server has replaced a critical one")
+	}
+	if got := repeat(rt.RunAt("0s", rt.Stall(rt.Period("-5m", "-4m"))), rt.RunAt("20s")); len(got.Ended) != 1 {
+		t.Errorf("got %d episodes, want that of the first run", len(got.Ended))
 	}
 }
 
