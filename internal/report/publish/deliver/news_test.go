@@ -110,6 +110,9 @@ func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 	explaining.Effects = pending("trainer").Parts
 	unseenCause := problemOf("etcd-db-large", "etcd", warning, "db-large", condition.Ref{Kind: condition.RefProcess, Program: condition.Etcd})
 	unseenCause.Effects = lease.Parts
+	noVolume := func(owner string) report.Problem {
+		return problemOf("scheduler-unschedulable-pods", "pods/provisioner/disks", warning, "csi-driver-missing", condition.Ref{Kind: identity.KindWorkload, Name: owner})
+	}
 	for name, tt := range map[string]struct {
 		stored []report.Problem
 		runs   []scheduledRun
@@ -119,6 +122,11 @@ func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 			[]report.Problem{pending("trainer")},
 			[]scheduledRun{seeing(cordoned), seeing(cordoned), seeing(pending("trainer")), seeing()},
 			[]string{"NEW", "", "ENDED", "ENDED"},
+		},
+		"a pod still waits after its provisioner is back": {
+			nil,
+			[]scheduledRun{seeing(noVolume("provisioner")), seeing(noVolume("db")), seeing()},
+			[]string{"NEW", "", "ENDED"},
 		},
 		"a second workload": {
 			[]report.Problem{pending("trainer")},
