@@ -78,7 +78,11 @@ func repeatWhile(first *report.Report, hasNews func(*report.Report) bool, next f
 
 func reachedAPI(rep *report.Report) bool { return rep.Cluster.Version != "" }
 
+// hasNews includes a status that has become unknown, which is an alert too, and may hide a problem.
 func (d *Delivery) hasNews(rep *report.Report) bool {
+	if rep.Status == checks.Unknown && (d.before == nil || d.before.Status != checks.Unknown) {
+		return true
+	}
 	return slices.ContainsFunc(incident.Follow(incident.In(d.before), rep), func(x incident.Followed) bool {
 		return x.Change != "" && x.Change != report.Gone
 	})

@@ -39,6 +39,14 @@ func TestARepetitionLosesNothingThatTheFirstRunFound(t *testing.T) {
 	}
 }
 
+func TestAStatusThatBecomesUnknownIsNews(t *testing.T) {
+	unknown := rt.RunAt("15m")
+	unknown.Status = checks.Unknown
+	if !(&Delivery{before: rt.RunAt("0s")}).hasNews(unknown) || (&Delivery{before: unknown}).hasNews(unknown) {
+		t.Error("want news only in the first run with that status")
+	}
+}
+
 func TestWasJustRenewed(t *testing.T) {
 	const backdate, year = 5 * time.Minute, 365 * 24 * time.Hour
 	issued := func(ago time.Duration) collectors.Cert {
