@@ -2,13 +2,13 @@ package answer
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -80,13 +80,13 @@ func shorter(p report.Problem) (all []string) {
 var acronyms = strings.NewReplacer("rbac", "RBAC", "dns", "DNS", "cni", "CNI", "oom", "OOM", "api ", "API ", "apf", "APF", "cpu", "CPU", "tls", "TLS")
 
 // clauseEnd matches what may follow a whole clause. A parenthesis counts only if the clause does not go on after it.
-var clauseEnd = regexp.MustCompile(`^(?:: |; | because |, so |, but | \((?:[^()]|\([^()]*\))*\)(?:$|[:;,] | because | and ))`)
+var clauseEnd = lazyregexp.New(`^(?:: |; | because |, so |, but | \((?:[^()]|\([^()]*\))*\)(?:$|[:;,] | because | and ))`)
 
 // leadingClauses returns a headline without its last explanations, the longest first. What is left is more than a name.
 func leadingClauses(headline string) (all []string) {
 	const leastWords = 5
 	for i := len(headline) - 1; i > 0; i-- {
-		isEnd := clauseEnd.MatchString(headline[i:])
+		isEnd := clauseEnd().MatchString(headline[i:])
 		lead := headline[:i]
 		isBalanced := strings.Count(lead, `"`)%2 == 0 && strings.Count(lead, "(") == strings.Count(lead, ")") && strings.Count(lead, "{") == strings.Count(lead, "}")
 		if isEnd && isBalanced && len(strings.Fields(lead)) >= leastWords {
