@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"google.golang.org/protobuf/encoding/protowire"
+	"github.com/ktriage/ktriage/internal/parse/protomsg"
 )
 
 // walMetadata returns the encoded member and cluster ID with which each file of a WAL begins, or nil.
@@ -29,22 +29,10 @@ func metadataOf(wal []byte) []byte {
 		if size == 0 || headerSize+size+padding > uint64(len(wal)) {
 			return nil
 		}
-		record := wal[headerSize : headerSize+size]
+		record := protomsg.Message(wal[headerSize : headerSize+size])
 		wal = wal[headerSize+size+padding:]
-		var recordType uint64
-		for len(record) > 0 {
-			number, _, length := protowire.ConsumeField(record)
-			if length < 0 {
-				return nil
-			}
-			value := record[protowire.SizeTag(number):length]
-			if number == typeField {
-				recordType, _ = protowire.ConsumeVarint(value)
-			} else if number == dataField && recordType == metadataType {
-				data, _ := protowire.ConsumeBytes(value)
-				return data
-			}
-			record = record[length:]
+		if record.Number(typeField) == metadataType {
+			return record.One(dataField)
 		}
 	}
 	return nil

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ktriage/ktriage/internal/parse/protomsg"
 )
 
 // A Sandbox is a pod that the kubelet runs. A changed manifest gets a new one.
@@ -33,20 +35,20 @@ func (c Conn) Pods(ctx context.Context) (pods []Sandbox, err error) {
 		return nil, err
 	}
 	list, err := c.Call(ctx, "ListContainers", nil)
-	containers := message(list).newestFirst(7)
-	for _, s := range message(sandboxes).newestFirst(4) {
-		if s.number(3) != 0 {
+	containers := newestFirst(list, 7)
+	for _, s := range newestFirst(sandboxes, 4) {
+		if s.Number(3) != 0 {
 			continue
 		}
-		pod := Sandbox{ID: string(s.one(1)), Name: string(s.one(2).one(1)), Namespace: string(s.one(2).one(3))}
-		pod.UID, pod.Static = string(s.one(2).one(2)), s.entry(6, "kubernetes.io/config.source") == "file"
-		pod.Recreated = s.one(2).number(4) > 0
-		hasLabel := func(key string) bool { return s.entry(5, key) != "" }
+		pod := Sandbox{ID: string(s.One(1)), Name: string(s.One(2).One(1)), Namespace: string(s.One(2).One(3))}
+		pod.UID, pod.Static = string(s.One(2).One(2)), s.Entry(6, "kubernetes.io/config.source") == "file"
+		pod.Recreated = s.One(2).Number(4) > 0
+		hasLabel := func(key string) bool { return s.Entry(5, key) != "" }
 		pod.Controlled = slices.ContainsFunc([]string{"pod-template-hash", "controller-revision-hash", "job-name"}, hasLabel)
 		pod.Daemon = hasLabel("pod-template-generation")
 		for _, m := range containers {
-			if string(m.one(2)) == pod.ID {
-				pod.Containers = append(pod.Containers, Container{string(m.one(1)), string(m.one(3).one(1)), m.number(6) == 1, m.number(6) == 2})
+			if string(m.One(2)) == pod.ID {
+				pod.Containers = append(pod.Containers, Container{string(m.One(1)), string(m.One(3).One(1)), m.Number(6) == 1, m.Number(6) == 2})
 			}
 		}
 		pods = append(pods, pod)
@@ -57,8 +59,8 @@ func (c Conn) Pods(ctx context.Context) (pods []Sandbox, err error) {
 // SandboxIDs returns the IDs of all sandboxes, including those that are not ready.
 func (c Conn) SandboxIDs(ctx context.Context) (ids []string, err error) {
 	sandboxes, err := c.Call(ctx, "ListPodSandbox", nil)
-	for _, s := range message(sandboxes).all(1) {
-		ids = append(ids, string(s.one(1)))
+	for _, s := range message(sandboxes).All(1) {
+		ids = append(ids, string(s.One(1)))
 	}
 	return ids, err
 }
@@ -76,9 +78,9 @@ func (c Conn) Status(ctx context.Context, id string) (Status, error) {
 	var info struct {
 		RuntimeSpec struct{ Process struct{ Args []string } }
 	}
-	_ = json.Unmarshal([]byte(message(b).entry(2, "info")), &info) // its form is up to the runtime
-	s := message(b).one(1)
-	return Status{int(int32(s.number(7))), string(s.one(10)), string(s.one(11)), string(s.one(15)), info.RuntimeSpec.Process.Args}, err
+	_ = json.Unmarshal([]byte(message(b).Entry(2, "info")), &info) // its form is up to the runtime
+	s := message(b).One(1)
+	return Status{int(int32(s.Number(7))), string(s.One(10)), string(s.One(11)), string(s.One(15)), info.RuntimeSpec.Process.Args}, err
 }
 
 // Stop stops a container, and kills it after the seconds given.
@@ -108,45 +110,11 @@ func request(id string, second uint64) []byte {
 }
 
 // A message is encoded protobuf. Its fields have the numbers of k8s.io/cri-api, runtime/v1/api.proto.
-type message []byte
-
-// all returns the values of a field: the content of a string or message, or an encoded number.
-func (m message) all(field protowire.Number) (values []message) {
-	for len(m) > 0 {
-		num, typ, n := protowire.ConsumeField(m)
-		if n < 0 {
-			break
-		}
-		if value := m[protowire.SizeTag(num):n]; num == field {
-			if typ == protowire.BytesType {
-				value, _ = protowire.ConsumeBytes(value)
-			}
-			values = append(values, value)
-		}
-		m = m[n:]
-	}
-	return values
-}
-
-func (m message) one(field protowire.Number) message { return append(m.all(field), nil)[0] }
-
-func (m message) number(field protowire.Number) uint64 {
-	v, _ := protowire.ConsumeVarint(m.one(field))
-	return v
-}
-
-func (m message) entry(field protowire.Number, key string) string {
-	for _, pair := range m.all(field) {
-		if string(pair.one(1)) == key {
-			return string(pair.one(2))
-		}
-	}
-	return ""
-}
+type message = protomsg.Message
 
 // newestFirst returns the items of a list by the field that has their creation time.
-func (m message) newestFirst(created protowire.Number) []message {
-	items := m.all(1)
-	slices.SortFunc(items, func(a, b message) int { return cmp.Compare(b.number(created), a.number(created)) })
+func newestFirst(m message, created protowire.Number) []message {
+	items := m.All(1)
+	slices.SortFunc(items, func(a, b message) int { return cmp.Compare(b.Number(created), a.Number(created)) })
 	return items
 }
