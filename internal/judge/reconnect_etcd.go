@@ -43,8 +43,7 @@ func blameReconnect(cause, root *checks.Finding, node string, age time.Duration)
 	cause.Marks = append(slices.Clip(cause.Marks), string(link.ServerIsBack))
 	cause.Revise().WithCause("it has not yet reconnected to etcd, which started %s ago and is healthy", checks.Span(age))
 	if cause != root {
-		cause.Marks = append(cause.Marks, diagnose.GivesReason.Mark("etcd on "+node))
-		root.Marks = append(slices.Clip(root.Marks), diagnose.HasReason.Mark("etcd on "+node))
+		diagnose.Explain(cause, root, "etcd on "+node)
 	}
 }
 

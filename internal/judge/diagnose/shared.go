@@ -24,6 +24,12 @@ const (
 	GivesReason c.Key = "gives-reason"
 )
 
+// Explain marks a finding as the reason for another. at names what they have in common, such as "Node worker-1".
+func Explain(cause, effect *checks.Finding, at string) {
+	cause.Marks = append(slices.Clip(cause.Marks), GivesReason.Mark(at))
+	effect.Marks = append(slices.Clip(effect.Marks), HasReason.Mark(at))
+}
+
 // outages are the conditions in which something has stopped working, for a reason that they do not give.
 var outages = slices.Concat(notServing, restarts, unreachable, failedProbes, nodeDown, kinds{
 	c.FatalError, c.KubeletDown, c.RuntimeDown, c.KubeletUnreachable, c.NodeLeaseStale, c.NodePressure, c.LeaseLost,

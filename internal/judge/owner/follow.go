@@ -232,8 +232,7 @@ func adoptWorkload(findings []checks.Finding, cause *checks.Finding, w c.Ref) {
 	for i := range findings {
 		f := &findings[i]
 		if f.Status.Bad() && f.Observation.Kind == c.WorkloadUnavailable && slices.Equal(f.Values(c.Owner), []string{w.String()}) {
-			mark(cause, diagnose.GivesReason, w.String())
-			mark(f, diagnose.HasReason, w.String())
+			diagnose.Explain(cause, f, w.String())
 		}
 	}
 }
@@ -251,7 +250,6 @@ func (x examined) deferToNodes(findings []checks.Finding, effect *checks.Finding
 		})
 	}
 	if i := notReady(x.Pod.Node); i >= 0 && !slices.ContainsFunc(x.Nodes, func(node string) bool { return notReady(node) < 0 }) {
-		mark(&findings[i], diagnose.GivesReason, "Node "+x.Pod.Node)
-		mark(effect, diagnose.HasReason, "Node "+x.Pod.Node)
+		diagnose.Explain(&findings[i], effect, "Node "+x.Pod.Node)
 	}
 }

@@ -109,8 +109,7 @@ func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.
 					findings[j].Marks = append(slices.Clip(findings[j].Marks), string(NeedsClusterDNS))
 				}
 			}
-			mark(&findings[j], diagnose.GivesReason, at)
-			mark(root, diagnose.HasReason, at)
+			diagnose.Explain(&findings[j], root, at)
 		default:
 			r.quoteIn(root)
 			root.Evidence = append(slices.Clip(root.Evidence), checks.Evidence{Fact: logs.Seen.Name(), Target: root.Target, Field: "last error at", Value: at})
@@ -136,10 +135,6 @@ func (r reason) quoteIn(f *checks.Finding) {
 		quote.Writer = r.name()
 	}
 	f.Revise().WithDescription(d).Quote(quote).Note(checks.NoteCaveat, "the quoted error is the last one in %s, and is the probable reason", log)
-}
-
-func mark(f *checks.Finding, key c.Key, value string) {
-	f.Marks = append(slices.Clip(f.Marks), string(key)+"="+value)
 }
 
 // reasonFor returns the last error of the owner of a problem's root, from the latest of its logs that has one.
