@@ -3,7 +3,6 @@ package controllers
 import (
 	_ "embed"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -59,8 +58,7 @@ func leads(held leases.Held, i cluster.Instance) bool {
 // wasStoppedFromOutside reports whether the previous run ended as it does in a planned restart. Repeated kills do not count,
 // because a failing liveness probe causes those.
 func wasStoppedFromOutside(i cluster.Instance, now time.Time) bool {
-	wasKilled := i.LastExitCode == "137" && !strings.Contains(i.LastExit, "OOMKilled")
-	return timeline.RestartsOf(i, now).Orderly || (wasKilled && i.Restarts < timeline.Recurrent)
+	return timeline.RestartsOf(i, now).Orderly || (timeline.WasKilled(i) && i.Restarts < timeline.Recurrent)
 }
 
 // sameMoment is the time within which replicas count as having exited together.

@@ -2,13 +2,13 @@ package report
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/inventory"
+	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A Restart is the latest start of a control-plane process.
@@ -67,6 +67,6 @@ func isFirstStartAfter(i cluster.Instance, renewal time.Time) bool {
 	if i.LastExit == "" {
 		return 0 <= delay && delay <= renewalToReplacement
 	}
-	wasStopped := slices.Contains([]string{"0", "137", "143"}, i.LastExitCode) && !strings.Contains(i.LastExit, "OOMKilled")
+	wasStopped := timeline.RestartsOf(i, i.Started).Orderly || timeline.WasKilled(i)
 	return 0 <= delay && delay <= renewalToRestart && i.LastExited.Add(-i.LastRan).Before(renewal) && wasStopped
 }

@@ -14,6 +14,8 @@ func TestOnlyTheFirstStartAfterARenewalIsPlanned(t *testing.T) {
 		code := strings.TrimSuffix(exit[strings.LastIndex(exit, " ")+1:], ")")
 		return cluster.Instance{Started: renewal.Add(after), LastExited: renewal.Add(after - time.Second), LastRan: previousRun, LastExit: exit, LastExitCode: code}
 	}
+	controllerManager := restarted(time.Minute, time.Hour, "Error (exit code 2)")
+	controllerManager.Role, controllerManager.Restarts = cluster.RoleControllers, 1
 	for _, tc := range []struct {
 		name     string
 		instance cluster.Instance
@@ -23,6 +25,7 @@ func TestOnlyTheFirstStartAfterARenewalIsPlanned(t *testing.T) {
 		{"replaced by an upgrade", cluster.Instance{Started: renewal.Add(time.Minute)}, true},
 		{"replaced by a later edit", cluster.Instance{Started: renewal.Add(20 * time.Minute)}, false},
 		{"a panic", restarted(time.Minute, time.Hour, "Error (exit code 2)"), false},
+		{"SIGTERM to the controller manager", controllerManager, true},
 		{"a second restart", restarted(10*time.Minute, 9*time.Minute, "Error (exit code 137)"), false},
 		{"out of memory", restarted(time.Minute, time.Hour, "OOMKilled (exit code 137)"), false},
 		{"a day later", restarted(24*time.Hour, 48*time.Hour, "Error (exit code 137)"), false},

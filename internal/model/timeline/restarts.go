@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -47,6 +48,11 @@ func RestartsOf(i cluster.Instance, now time.Time) Restarts {
 func wasStopped(i cluster.Instance) bool {
 	mayBeSignal := i.LastExitCode == "2" && i.Role == cluster.RoleControllers && i.Restarts < Recurrent
 	return i.LastExitCode == "0" || i.LastExitCode == "143" || mayBeSignal
+}
+
+// WasKilled reports whether the previous run ended with SIGKILL, and not for lack of memory.
+func WasKilled(i cluster.Instance) bool {
+	return i.LastExitCode == "137" && !strings.Contains(i.LastExit, "OOMKilled")
 }
 
 // History dates the exits. They have ended once the process is healthy and has outlasted its crash loop.
