@@ -29,9 +29,14 @@ type stored struct {
 // Diagnose runs a job as the successor of the earlier runs: it continues from the newest
 // usable state, and its report carries on what they knew. A capture that cannot be written does not keep the report back.
 func (d *Delivery) Diagnose(ctx context.Context, o *run.Origin, j run.Job) *report.Report {
+	return d.diagnoseInto(ctx, o, j, d.to.Record)
+}
+
+// diagnoseInto also saves the run as a capture, unless that file name is empty.
+func (d *Delivery) diagnoseInto(ctx context.Context, o *run.Origin, j run.Job, capture string) *report.Report {
 	rep, _ := d.diagnose(ctx, o, j, func(j run.Job) (*report.Report, error) {
-		if d.to.Record != "" {
-			rep, err := d.env.Record(ctx, o, j, run.RecordOptions{File: d.to.Record, Redact: true})
+		if capture != "" {
+			rep, err := d.env.Record(ctx, o, j, run.RecordOptions{File: capture, Redact: true})
 			if err != nil {
 				d.env.Note("%v", err)
 			}

@@ -43,11 +43,7 @@ func (d *Delivery) DiagnoseSettled(ctx context.Context, o *run.Origin, j run.Job
 			return nil
 		}
 		defer again.Close()
-		rep, _ := d.diagnose(ctx, again, j, func(j run.Job) (*report.Report, error) {
-			rep, _ := d.env.Diagnose(ctx, again, j)
-			return rep, nil
-		})
-		if ctx.Err() == nil {
+		if rep := d.diagnoseInto(ctx, again, j, ""); ctx.Err() == nil {
 			return rep
 		}
 		return nil
