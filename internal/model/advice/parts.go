@@ -57,6 +57,8 @@ func (s Step) sideEffect() string {
 		return "restarts the kubelet"
 	case isFile && file.Kind == edit.Service && file.EditsNetwork(): // the runtime reloads that file
 		return ""
+	case isFile && (file.Kind == edit.RestartComponent || file.Kind == edit.CNI || file.Kind == edit.Unit): // the action is all that happens
+		return ""
 	case isFile && file.Kind == edit.Service:
 		return "restarts " + file.Name + ".service"
 	case isFile:
