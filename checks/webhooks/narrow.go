@@ -3,6 +3,7 @@ package webhooks
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -78,7 +79,7 @@ func narrowingOf(c configuration, needs func(hook) narrowing) checks.Remedy {
 		Title:  "exempt " + phrase.And(unique(exempt)) + " from " + c.ref().String() + besides,
 		Action: action,
 		Risk:   checks.Disruptive,
-		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the checks of " + c[0].Config + " " + phrase.And(unique(lost))},
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the checks of " + c[0].Config + " " + strings.Join(unique(lost), ", and ")},
 	}
 }
 
