@@ -100,6 +100,8 @@ func weight(e *interpret.Entry) string {
 		return "critical"
 	case e.Has(interpret.Transient):
 		return "a problem unless it proves transient"
+	case e.Has(interpret.Race) && !e.Has(interpret.Retried):
+		return "a problem if it lasts, as a retry usually succeeds"
 	case e.Few > 1:
 		return fmt.Sprintf("a problem from %d lines in one episode", e.Few)
 	}
