@@ -60,15 +60,17 @@ func workloadsIn(p *checks.Pass, g pods.Group) []string {
 	waiting, _ := checks.One(p, pods.Waiting)
 	workloads := map[string]bool{}
 	for _, w := range waiting.Pods {
-		isInGroup := w.Cause == g.Cause && w.Key == g.Key && w.Cohort == g.Cohort && slices.Contains(g.Namespaces, w.Namespace)
-		if w.Owner.Kind == "Deployment" { // several groups can have the same key
-			isInGroup = isInGroup && slices.Contains(g.Deployments, w.Namespace+"/"+w.Owner.Name)
-		}
-		if isInGroup && len(workloads) < mostAffected {
+		if isIn(g, w) && len(workloads) < mostAffected {
 			workloads[workloadName(w)] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(workloads))
+}
+
+func isIn(g pods.Group, w pods.Waiter) bool {
+	isAlike := w.Cause == g.Cause && w.Key == g.Key && w.Cohort == g.Cohort && slices.Contains(g.Namespaces, w.Namespace)
+	// Several groups can have the same key.
+	return isAlike && (w.Owner.Kind != "Deployment" || slices.Contains(g.Deployments, w.Namespace+"/"+w.Owner.Name))
 }
 
 // workloadName names the controller of a pod, or else the pod, as "Deployment shop/web".

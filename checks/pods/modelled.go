@@ -13,17 +13,21 @@ import (
 // modelled returns what ktriage pending says of a pod, with the objects and events that could be read.
 // The model describes the present; the scheduler's message may not.
 func modelled(p *checks.Pass, w pods.Waiter) (pending.Group, bool) {
-	all, _ := checks.One(p, pods.Waiting) // w is from there
-	in := pending.Input{Waiters: pods.Waiters{At: all.At, Pods: []pods.Waiter{w}}, Most: -1}
+	if w.Name == "" {
+		return pending.Group{}, false
+	}
+	return modelledAll(p, []pods.Waiter{w})[0], true
+}
+
+func modelledAll(p *checks.Pass, some []pods.Waiter) []pending.Group {
+	all, _ := checks.One(p, pods.Waiting) // they are from there
+	in := pending.Input{Waiters: pods.Waiters{At: all.At, Pods: some}, Most: -1}
 	in.Trail, _ = checks.One(p, pods.LateTrails) // events only add to the cause
 	if world, gap := checks.One(p, placement.Seen); gap == nil {
 		instances, _ := checks.One(p, cluster.Instances)
 		in.World, in.Configured = &world, placement.Configuration(instances)
 	}
-	if w.Name == "" {
-		return pending.Group{}, false
-	}
-	return pending.Groups(in)[0], true
+	return pending.Groups(in)
 }
 
 // obstacles are what keeps a group of pods off the nodes.

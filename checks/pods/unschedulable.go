@@ -120,6 +120,7 @@ func podsIn(groups []pods.Group) (n int) {
 // reportUnschedulable makes the finding of some groups. The first of them heads it.
 func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods.Group) *checks.Verdict {
 	n := podsIn(groups)
+	groups[0] = withPlainestExample(p, groups[0])
 	head := groups[0]
 	waits := autoscaler.For(p, head.Example)
 	grace := placementGrace(p, head)

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/trace"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -69,7 +70,13 @@ func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pendi
 	if !found {
 		return
 	}
-	steps := redact.Value(adviseAll(group, table, t).Steps())
+	var steps []checks.Remedy
+	if findings[i].Has(function.Schedule.Stopped()) {
+		steps = redact.Value(group.Reopening())
+	}
+	if len(steps) == 0 {
+		steps = redact.Value(adviseAll(group, table, t).Steps())
+	}
 	repairsByCommand := func(r checks.Remedy) bool {
 		return r.Role.Or(r.Risk) == checks.Repair && (r.Action != nil || r.Command != "")
 	}

@@ -93,6 +93,19 @@ func mirrorsCordon(f fit.Failure, n fit.Group) bool {
 // Candidates returns the nodes that are meant for the group's pods, by what keeps the pods off them.
 func (g Group) Candidates() []fit.Group { return g.near }
 
+// CountObstacles returns how many things keep the example off its nearest candidate node, or 0 if the model does not say.
+func (g Group) CountObstacles() int {
+	var counts []int
+	for _, n := range g.near {
+		own := slices.DeleteFunc(slices.Clone(n.Failures), func(f fit.Failure) bool { return mirrorsCordon(f, n) })
+		counts = append(counts, len(own))
+	}
+	if len(counts) == 0 {
+		return 0
+	}
+	return slices.Min(counts)
+}
+
 func (g Group) isCandidate(node string) bool {
 	return slices.ContainsFunc(g.near, func(n fit.Group) bool { return slices.Contains(n.Nodes, node) })
 }
