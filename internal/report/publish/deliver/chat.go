@@ -106,9 +106,12 @@ func during(periods []report.Period) string {
 	return last
 }
 
-// nextCommand quotes the first harmless step, or else names the check's page: a command that had to be
-// altered could do harm when pasted, and so could a disruptive one without the report's warnings.
+// nextCommand names ktriage fix if that has a plan. Otherwise it quotes the first harmless step, or names the check's page:
+// a command that had to be altered could do harm when pasted, and so could a disruptive one without the report's warnings.
 func nextCommand(p report.Problem) string {
+	if len(p.Plans) > 0 && p.State != condition.PhaseEnded {
+		return quote("ktriage fix --problem "+p.ID) + " (shows the repair, and asks before it changes anything)"
+	}
 	page := quote("ktriage explain " + string(p.Check))
 	steps := slices.Concat(p.Steps(), p.OtherRemedies())
 	i := slices.IndexFunc(steps, func(r report.Remedy) bool {

@@ -152,6 +152,14 @@ func TestClusterTextStaysInItsCodeSpan(t *testing.T) {
 	}
 }
 
+func TestAProblemWithAPlanLeadsToFix(t *testing.T) {
+	p := report.Problem{Check: "c", ID: "1c0ffee5", Plans: []report.Plan{{ID: "1c0ffee5-4f2a9c"}}}
+	const want = "`ktriage fix --problem 1c0ffee5` (shows the repair, and asks before it changes anything)"
+	if got := nextCommand(p); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestACommandIsExactAndHarmlessOrLeftOut(t *testing.T) {
 	const page = "`ktriage explain c`"
 	const curl = "ssh root@cp-1 curl https://127.0.0.1:2381/metrics | grep 'fsync.*'"
