@@ -119,10 +119,12 @@ func (w writer) isTold(c healthy.Change) bool {
 	}
 	return slices.ContainsFunc(p.Origins, func(o origin.Origin) bool {
 		sameSetting := o.Instance == c.Subject() && o.Field == c.Setting
-		sameCreation := o.Action == origin.Created && of.Action == origin.Created && o.Kind == of.Kind && o.Namespace == of.Namespace && o.Name == of.Name
+		sameObject := o.Kind == of.Kind && o.Namespace == of.Namespace && o.Name == of.Name
+		sameCreation := sameObject && o.Action == origin.Created && of.Action == origin.Created
+		sameNewField := sameObject && o.Field != "" && o.Field == c.Setting && c.Old == "" // an earlier value would be news
 		sameFile := o.Kind == origin.File && c.Action == healthy.Edited && o.Name == c.Aspect && o.Time.Unix() == c.At.Unix()
 		isShown := slices.ContainsFunc(w.Rows[Changed], func(l Line) bool { return l.Text == layout.Sentence(o.Summary) })
-		return isShown && (sameSetting || sameCreation || sameFile || o.Summary == of.Summary)
+		return isShown && (sameSetting || sameCreation || sameNewField || sameFile || o.Summary == of.Summary)
 	})
 }
 

@@ -22,3 +22,18 @@ func TestAModifiedFileIsListedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestANewFieldIsListedOnce(t *testing.T) {
+	cordon := origin.Origin{Kind: "Node", Name: "w-1", Field: "spec.unschedulable", Action: origin.Written, Summary: "Node w-1 is cordoned"}
+	w := writer{Rows: Rows{}, r: &report.Report{Problems: []report.Problem{{Origins: []origin.Origin{cordon}}}}}
+	w.say(Changed, cordon.Summary)
+	for _, tc := range []struct {
+		node, old string
+		want      bool
+	}{{"w-1", "", true}, {"w-2", "", false}, {"w-1", "false", false}} {
+		change := healthy.Change{Action: healthy.Altered, Kind: "Node", Name: tc.node, Setting: cordon.Field, Old: tc.old, New: "true"}
+		if got := w.isTold(change); got != tc.want {
+			t.Errorf("%s with the earlier value %q: got %t, want %t", tc.node, tc.old, got, tc.want)
+		}
+	}
+}
