@@ -89,7 +89,7 @@ func failedCreate(p *checks.Pass) {
 			if x.Oldest >= time.Second {
 				v.Note(checks.NoteTime, "pod creation began to fail %s ago", checks.Span(x.Oldest))
 			}
-			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: !slices.Contains(passing, x.By)}.Apply(v)
+			timeline.Grace{Age: x.Oldest, Undated: x.Undated, Wait: moment, Futile: x.HasChronic || !slices.Contains(passing, x.By)}.Apply(v)
 			rejectedBy(v, x.By).With(condition.Queue, "replicaset").With(identity.Reason, string(x.By)+" "+x.Name)
 			if namespace, _, _ := strings.Cut(x.Example, "/"); len(x.Owners) == 0 {
 				v.With(condition.Namespace, namespace)
@@ -145,7 +145,8 @@ func notCreated(p *checks.Pass) []pending.Group {
 // groupOf returns the group of the same pods, or the zero group.
 func groupOf(groups []pending.Group, x controllers.Refusal) pending.Group {
 	for _, g := range groups {
-		if g.By == x.By && g.Refuser == x.Name && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
+		isAsOld := (g.Oldest.Duration() < controllers.ChronicRefusal) == (x.Oldest < controllers.ChronicRefusal)
+		if g.By == x.By && g.Refuser == x.Name && isAsOld && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
 			return g
 		}
 	}

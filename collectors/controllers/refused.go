@@ -41,14 +41,16 @@ type Refusal struct {
 	By      Refuser
 	Name    string // of the webhook, the quota, the service account; empty if it is not told
 	Objects int
-	Missing int // pods
-	Oldest  time.Duration
-	Undated bool   // Oldest is only a lower bound
-	Example string // namespace/name of the one that waits longest
-	Message string // its own
+	Missing int           // pods
+	Oldest  time.Duration // of the example
+	Undated bool          // Oldest is only a lower bound
+	Example string        // namespace/name of the one that waits longest; one past [ChronicRefusal] only if all are
+	Message string        // its own
 	// Owners are the Deployments of the ReplicaSets, "Deployment ns/name"; the
 	// first few.
 	Owners []string
+	// HasChronic is set if one of the ReplicaSets is past [ChronicRefusal].
+	HasChronic bool
 }
 
 // A Stuck is the Deployments that have given up on their rollout.
@@ -165,7 +167,9 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	x.Objects++
 	x.Missing += missing
 	x.Undated = x.Undated || objects.Undated(o) || c.LastTransitionTime.IsZero()
-	if age := knownAge(r.now, c.LastTransitionTime.Time); x.Example == "" || age > x.Oldest {
+	age := knownAge(r.now, c.LastTransitionTime.Time)
+	x.HasChronic = x.HasChronic || age >= ChronicRefusal
+	if x.Example == "" || isBetterExample(age, x.Oldest) {
 		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.Quotation(c.Message)
 	}
 	for _, owner := range o.OwnerReferences {
@@ -173,6 +177,16 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 			x.Owners = append(x.Owners, o.Namespace+"/"+owner.Name)
 		}
 	}
+}
+
+// ChronicRefusal is the age from which a rejected workload is no part of a newer incident (heuristic).
+const ChronicRefusal = 24 * time.Hour
+
+func isBetterExample(age, than time.Duration) bool {
+	if (age < ChronicRefusal) != (than < ChronicRefusal) {
+		return age < than
+	}
+	return age > than
 }
 
 func (r *refusals) deployment(o *appsv1.Deployment) {

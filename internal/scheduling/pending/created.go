@@ -75,6 +75,9 @@ func notCreated(in Input, example string) []Group {
 		if r.by == controllers.ByOther || r.by == controllers.ByInvalid || r.by == controllers.ByLimitRange {
 			key += "\x00" + alike(r.Message)
 		}
+		if !r.SaidAt.IsZero() && in.Shortage.At.Sub(r.SaidAt) >= controllers.ChronicRefusal {
+			key += "\x00chronic" // the repair of a new incident must not edit it, or make room for it
+		}
 		x := by[key]
 		if x == nil {
 			x = &Group{Turn: NotCreated, From: Message, By: r.by, Refuser: r.name, key: key, owners: map[Workload]int{}}
