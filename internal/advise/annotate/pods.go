@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/trace"
-	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
@@ -70,13 +70,11 @@ func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pendi
 	if !found {
 		return
 	}
-	var steps []checks.Remedy
-	if findings[i].Has(function.Schedule.Stopped()) {
-		steps = redact.Value(group.Reopening())
+	steps, replacesOwn := group.Reopening()
+	if !replacesOwn || !findings[i].Has(identity.OfNodes) {
+		steps = adviseAll(group, table, t).Steps()
 	}
-	if len(steps) == 0 {
-		steps = redact.Value(adviseAll(group, table, t).Steps())
-	}
+	steps = redact.Value(steps)
 	repairsByCommand := func(r checks.Remedy) bool {
 		return r.Role.Or(r.Risk) == checks.Repair && (r.Action != nil || r.Command != "")
 	}

@@ -14,13 +14,7 @@ import (
 // IsClosedToAll reports whether a cordon or a taint keeps ordinary pods off every node that normally takes them.
 // A taint that a running workload names in a toleration only reserves its nodes.
 func IsClosedToAll(world placement.World) bool {
-	isControlPlane := func(node *corev1.Node) bool {
-		return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return kube.IsControlPlaneTaint(t.Key) })
-	}
-	nodes := slices.DeleteFunc(slices.Clone(world.SeenNodes), isControlPlane)
-	if len(nodes) == 0 { // the workloads tolerate that taint
-		nodes = world.SeenNodes
-	}
+	nodes := workersAmong(world.SeenNodes)
 	tolerated := toleratedKeys(world)
 	_, arePodsUnread := world.Unread[fit.Pods]
 	closes := func(t corev1.Taint) bool {
@@ -32,6 +26,17 @@ func IsClosedToAll(world placement.World) bool {
 		return !node.Spec.Unschedulable && !slices.ContainsFunc(node.Spec.Taints, closes)
 	}
 	return len(nodes) > 0 && !slices.ContainsFunc(nodes, isOpen)
+}
+
+// workersAmong returns a new slice of the nodes without the control-plane taint. If all have it, the workloads tolerate it.
+func workersAmong(nodes []*corev1.Node) []*corev1.Node {
+	workers := slices.DeleteFunc(slices.Clone(nodes), func(node *corev1.Node) bool {
+		return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return kube.IsControlPlaneTaint(t.Key) })
+	})
+	if len(workers) == 0 {
+		return slices.Clone(nodes)
+	}
+	return workers
 }
 
 // toleratedKeys returns the taints that the running pods name in their tolerations. Node agents tolerate every taint that

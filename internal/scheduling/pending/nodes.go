@@ -136,10 +136,7 @@ func (x Group) reopening(proved fit.Change) (Change, bool) {
 	}
 	names = names[:min(len(names), mostReopened)]
 	left := 0
-	nodes := "nodes " + checks.List(names, 3)
-	if len(names) == 1 {
-		nodes = "node " + names[0]
-	}
+	nodes := nodesNamed(names)
 	if len(names) <= len(needed) && proved.Left > 0 {
 		left = proved.Left
 		nodes += stillPending(left)

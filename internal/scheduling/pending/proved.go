@@ -272,10 +272,14 @@ func opensControlPlane(e fit.Edit) bool {
 	return e.Kind == fit.RemoveTaint && kube.IsControlPlaneTaint(e.Taint.Key)
 }
 
-// onEveryWorker reports whether a taint keeps the pod off all nodes that are not reserved for the control plane.
+// onEveryWorker reports whether a taint keeps the pod off all nodes that are not reserved for the control plane or as a pool.
 func (g Group) onEveryWorker(key string) bool {
+	isPool := func(other string) bool {
+		return !reserves(key) && reserves(other) && !kube.IsManagedTaint(other) && other != corev1.TaintNodeUnschedulable
+	}
 	return !slices.ContainsFunc(g.Verdict.Groups, func(n fit.Group) bool {
-		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil && f.Taint.Key == key })
+		isTaintedOrPool := func(f fit.Failure) bool { return f.Taint != nil && (f.Taint.Key == key || isPool(f.Taint.Key)) }
+		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, isTaintedOrPool)
 	})
 }
 
