@@ -145,8 +145,8 @@ func notCreated(p *checks.Pass) []pending.Group {
 // groupOf returns the group of the same pods, or the zero group.
 func groupOf(groups []pending.Group, x controllers.Refusal) pending.Group {
 	for _, g := range groups {
-		isAsOld := (g.Oldest.Duration() < controllers.ChronicRefusal) == (x.Oldest < controllers.ChronicRefusal)
-		if g.By == x.By && g.Refuser == x.Name && isAsOld && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
+		isChronic := x.HasChronic && controllers.IsChronicBeside(g.Oldest.Duration(), x.Oldest)
+		if g.By == x.By && g.Refuser == x.Name && !isChronic && len(g.Changes) > 0 && path.Dir(g.Example) == path.Dir(x.Example) {
 			return g
 		}
 	}

@@ -44,12 +44,12 @@ type Refusal struct {
 	Missing int           // pods
 	Oldest  time.Duration // of the example
 	Undated bool          // Oldest is only a lower bound
-	Example string        // namespace/name of the one that waits longest; one past [ChronicRefusal] only if all are
+	Example string        // namespace/name of the one that waits longest, apart from chronic ones
 	Message string        // its own
 	// Owners are the Deployments of the ReplicaSets, "Deployment ns/name"; the
 	// first few.
 	Owners []string
-	// HasChronic is set if one of the ReplicaSets is past [ChronicRefusal].
+	// HasChronic is set if [IsChronicBeside] holds for one of the ReplicaSets and the example.
 	HasChronic bool
 }
 
@@ -168,8 +168,9 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	x.Missing += missing
 	x.Undated = x.Undated || objects.Undated(o) || c.LastTransitionTime.IsZero()
 	age := knownAge(r.now, c.LastTransitionTime.Time)
-	x.HasChronic = x.HasChronic || age >= ChronicRefusal
-	if x.Example == "" || isBetterExample(age, x.Oldest) {
+	isChronic, isNewIncident := IsChronicBeside(age, x.Oldest), IsChronicBeside(x.Oldest, age)
+	x.HasChronic = x.HasChronic || (x.Example != "" && (isChronic || isNewIncident))
+	if x.Example == "" || isNewIncident || (age > x.Oldest && !isChronic) {
 		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.Quotation(c.Message)
 	}
 	for _, owner := range o.OwnerReferences {
@@ -179,15 +180,9 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	}
 }
 
-// ChronicRefusal is the age from which a rejected workload is no part of a newer incident (heuristic).
-const ChronicRefusal = 24 * time.Hour
-
-func isBetterExample(age, than time.Duration) bool {
-	if (age < ChronicRefusal) != (than < ChronicRefusal) {
-		return age < than
-	}
-	return age > than
-}
+// IsChronicBeside reports whether a workload has been rejected for too long to be part of a newer one's incident: for over
+// a day longer (heuristic). It takes the age of each rejection.
+func IsChronicBeside(age, newer time.Duration) bool { return age-newer > 24*time.Hour }
 
 func (r *refusals) deployment(o *appsv1.Deployment) {
 	d := &r.out.Deployments

@@ -107,9 +107,18 @@ func TestTheRepairOfAnOutageLeavesBystandersAlone(t *testing.T) {
 	}
 
 	huge := pendingPod("trainer", hugePod, cordoned, aMonth)
+	const fault, pci = "{key: fault, effect: NoSchedule}", "{key: pci, effect: NoSchedule}"
+	tolerant := pendingPod("web", "tolerations: [{key: pci, operator: Exists}], "+smallPod, cordoned, 2*time.Minute)
+	small := pendingPod("web", smallPod, cordoned, 2*time.Minute)
 	for name, tc := range map[string]struct{ cluster, want string }{
+		"a tolerated taint": {clusterOf(twoWorkers(cordonTaint, pci), tolerant), uncordon},
+		"only a spot pool":  {clusterOf(twoWorkers(cordonTaint, "{key: kubernetes.azure.com/scalesetpriority, effect: NoSchedule}"), huge), uncordon},
+		"a later fault":     {clusterOf(append(twoWorkers(cordonTaint), taintedNode("a-bad", time.Minute, fault)), small), uncordon},
+		"failing workers": {
+			clusterOf(append(twoWorkers("{key: node.kubernetes.io/disk-pressure, effect: NoSchedule}"), taintedNode("a-bad", 5*time.Hour, cordonTaint, fault)), small), "",
+		},
 		"no workers":       {clusterOf(twoWorkers(cordonTaint, controlPlaneTaint), huge), uncordon},
-		"a taint of fault": {clusterOf(append(twoWorkers(cordonTaint), taintedNode("a-bad", aMonth/3, "{key: fault, effect: NoSchedule}")), huge), uncordon},
+		"an earlier fault": {clusterOf(append(twoWorkers(cordonTaint), taintedNode("a-bad", aMonth/3, fault)), huge), uncordon},
 	} {
 		if got := firstRepair(t, tc.cluster); got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
@@ -133,7 +142,7 @@ status: {observedGeneration: 1, conditions: [{type: ReplicaFailure, status: "Tru
   message: 'pods "%[1]s-1-x" is forbidden: exceeded quota: small, requested: requests.memory=%[2]s, used: requests.memory=4Gi, limited: requests.memory=4Gi'}]}
 `, name, request, stampAgo(ago))
 	}
-	got := firstRepair(t, clusterOf(twoWorkers())+`-- list kube:/api/v1/resourcequotas --
+	cluster := clusterOf(twoWorkers()) + `-- list kube:/api/v1/resourcequotas --
 metadata: {name: small, namespace: shop}
 spec: {hard: {requests.memory: 4Gi}}
 status: {hard: {requests.memory: 4Gi}, used: {requests.memory: 4Gi}}
@@ -142,9 +151,15 @@ status: {hard: {requests.memory: 4Gi}, used: {requests.memory: 4Gi}}
 -- list kube:/apis/apps/v1/daemonsets --
 -- list kube:/apis/batch/v1/jobs --
 -- list kube:/apis/apps/v1/replicasets --
-`+rejected("trainer", "4Ti", aMonth)+"---\n"+rejected("web", "1Gi", 3*time.Minute), controllers.FailedCreate)
-	if want := `fix object resourcequota/small -n shop --set spec.hard["requests.memory"]=5Gi`; got != want {
-		t.Errorf("got %q, want %q", got, want)
+`
+	for _, tc := range []struct{ old, fresh, want string }{
+		{rejected("trainer", "4Ti", aMonth), rejected("web", "1Gi", 3*time.Minute), "5Gi"},
+		{rejected("api", "1Gi", 25*time.Hour), rejected("web", "1Gi", 23*time.Hour), "6Gi"},
+	} {
+		got := firstRepair(t, cluster+tc.old+"---\n"+tc.fresh, controllers.FailedCreate)
+		if want := `fix object resourcequota/small -n shop --set spec.hard["requests.memory"]=` + tc.want; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

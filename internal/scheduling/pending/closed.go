@@ -61,6 +61,13 @@ func toleratedKeys(world placement.World) map[string]bool {
 	return keys
 }
 
+// isTolerated reports whether a workload names a taint in a toleration. After a drain, the pods that do are Pending.
+func (g *grouper) isTolerated(key string) bool {
+	return toleratedKeys(*g.in.World)[key] || slices.ContainsFunc(g.in.World.Pods, func(pod *corev1.Pod) bool {
+		return !isNodeAgent(pod) && slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == key })
+	})
+}
+
 func isNodeAgent(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return owner != nil && (owner.Kind == "DaemonSet" || owner.Kind == "Node")

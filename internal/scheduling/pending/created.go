@@ -58,7 +58,13 @@ func (t Table) Rejected(id string) (Group, bool) {
 func notCreated(in Input, example string) []Group {
 	by := map[string]*Group{}
 	of := map[string][]refusal{}
-	for _, r := range refusals(in) {
+	all, newest := refusals(in), map[string]time.Time{}
+	for _, r := range all {
+		if key := r.key(); r.SaidAt.After(newest[key]) {
+			newest[key] = r.SaidAt
+		}
+	}
+	for _, r := range all {
 		owner := pods.Owner{Kind: r.Kind, Name: r.Name}
 		if r.Deployment != "" {
 			owner = pods.Owner{Kind: "Deployment", Name: r.Deployment}
@@ -66,16 +72,8 @@ func notCreated(in Input, example string) []Group {
 		if in.Keep != nil && !in.Keep(r.Namespace, r.Name, owner, r.Labels) && !in.Keep(r.Namespace, r.Deployment, owner, r.Labels) {
 			continue
 		}
-		ns := r.Namespace
-		switch r.by {
-		case controllers.ByWebhook, controllers.ByWebhookCall, controllers.ByPolicy, controllers.ByPermission, controllers.ByPriorityClass, controllers.ByRuntimeClass:
-			ns = "" // the same whatever the namespace
-		}
-		key := strings.Join([]string{string(r.by), r.name, ns}, "\x00")
-		if r.by == controllers.ByOther || r.by == controllers.ByInvalid || r.by == controllers.ByLimitRange {
-			key += "\x00" + alike(r.Message)
-		}
-		if !r.SaidAt.IsZero() && in.Shortage.At.Sub(r.SaidAt) >= controllers.ChronicRefusal {
+		key := r.key()
+		if !r.SaidAt.IsZero() && controllers.IsChronicBeside(in.Shortage.At.Sub(r.SaidAt), in.Shortage.At.Sub(newest[key])) {
 			key += "\x00chronic" // the repair of a new incident must not edit it, or make room for it
 		}
 		x := by[key]
@@ -119,6 +117,20 @@ func notCreated(in Input, example string) []Group {
 	}
 	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Compare(b.Pods, a.Pods) })
 	return out
+}
+
+// key is the same for the workloads that have one cause.
+func (r refusal) key() string {
+	ns := r.Namespace
+	switch r.by {
+	case controllers.ByWebhook, controllers.ByWebhookCall, controllers.ByPolicy, controllers.ByPermission, controllers.ByPriorityClass, controllers.ByRuntimeClass:
+		ns = "" // the same whatever the namespace
+	}
+	key := strings.Join([]string{string(r.by), r.name, ns}, "\x00")
+	if r.by == controllers.ByOther || r.by == controllers.ByInvalid || r.by == controllers.ByLimitRange {
+		key += "\x00" + alike(r.Message)
+	}
+	return key
 }
 
 // refusals joins workloads that lack pods with what was said of it.

@@ -160,6 +160,7 @@ type Group struct {
 	fitsNow  bool // the scheduler has rejected it, and the model finds a node
 	// isDedicated is grouper.isDedicated for the example. It is nil until the changes are worked out.
 	isDedicated func(node string, taint fit.Taint) bool
+	isTolerated func(taint string) bool // set with isDedicated
 	nodeEditor  nodeEditor
 	displacer   *Displacer
 	quota       bool   // a storage quota may have rejected its missing claim

@@ -40,6 +40,7 @@ const (
 func (g *grouper) proved(x *Group, s subject) (out []Change) {
 	x.nodeEditor = g.nodeEditor()
 	x.isDedicated = func(node string, t fit.Taint) bool { return g.isDedicated(s.pod, node, t) }
+	x.isTolerated = g.isTolerated
 	ways := g.model.WaysFor(s.pod, replicas(*x))
 	if len(ways.Changes) == 0 && ways.None != "" {
 		x.Evidence = append(x.Evidence, "no change is proposed: "+ways.None)
@@ -272,14 +273,10 @@ func opensControlPlane(e fit.Edit) bool {
 	return e.Kind == fit.RemoveTaint && kube.IsControlPlaneTaint(e.Taint.Key)
 }
 
-// onEveryWorker reports whether a taint keeps the pod off all nodes that are not reserved for the control plane or as a pool.
+// onEveryWorker reports whether a taint keeps the pod off all nodes that are not reserved for the control plane.
 func (g Group) onEveryWorker(key string) bool {
-	isPool := func(other string) bool {
-		return !reserves(key) && reserves(other) && !kube.IsManagedTaint(other) && other != corev1.TaintNodeUnschedulable
-	}
 	return !slices.ContainsFunc(g.Verdict.Groups, func(n fit.Group) bool {
-		isTaintedOrPool := func(f fit.Failure) bool { return f.Taint != nil && (f.Taint.Key == key || isPool(f.Taint.Key)) }
-		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, isTaintedOrPool)
+		return standingOf(n) != controlPlane && !slices.ContainsFunc(n.Failures, func(f fit.Failure) bool { return f.Taint != nil && f.Taint.Key == key })
 	})
 }
 

@@ -11,25 +11,39 @@ import (
 	"github.com/ktriage/ktriage/internal/kube"
 )
 
+// A closure is the latest operation that has cordoned or tainted workers.
+type closure struct {
+	nodes  []*corev1.Node
+	taints []string  // the keys of those that it has added
+	at     time.Time // zero if no node's time is known
+}
+
 // Reopening returns the steps that take back the latest closure, for a group that finds every node closed. They replace the
-// group's own steps if its example is a poor guide to that outage: it was waiting before, or would not fit on an open node either.
+// group's own steps if its example is a bystander: it was waiting long before, or would not fit on an open node either.
 // For example, they lift a cordon without cutting a request that was always too large. There are none if that closure is not certain.
 func (g Group) Reopening() (steps []checks.Remedy, replacesOwn bool) {
-	if g.Verdict == nil || g.isDedicated == nil {
+	if g.Verdict == nil || g.isTolerated == nil {
 		return nil, false
 	}
-	workers := g.ordinaryWorkers()
-	closed, at := closedLast(workers)
+	last, isCertain := g.lastClosure()
 	hasOwnObstacle := !slices.ContainsFunc(g.near, func(n fit.Group) bool { return len(n.Nodes) > 0 && g.isOnlyClosed(n.Nodes[0]) })
-	waitedBefore := !g.Since.IsZero() && at.After(g.Since.Add(time.Second))
-	changes := g.nodeEditor.lift(workers, closed, at)
-	// The model's change would open only one node that was closed twice, or one that was closed earlier.
-	misleads := len(changes) > 1 || (len(changes) == 1 && g.isOverlooked(closed[0].Name))
-	if (!hasOwnObstacle && !waitedBefore && !misleads) || (!at.IsZero() && g.Since.Sub(at) > closedLongAgo) {
+	var head time.Duration // by how much the pod's wait precedes the closure
+	if !last.at.IsZero() && !g.Since.IsZero() {
+		head = last.at.Sub(g.Since)
+	}
+	if !isCertain {
+		return nil, hasOwnObstacle && head > time.Second
+	}
+	changes := g.nodeEditor.takeBack(last)
+	isBystander := hasOwnObstacle || head > closedLongAgo
+	// The model opens only one node that was closed twice. It also prefers an old cordon, or a toleration, to a new taint beside them.
+	isOwnPartial := len(changes) > 1 || len(g.Changes) == 0 || !g.Changes[0].restores || !g.isCandidate(last.nodes[0].Name)
+	isVictim := !last.at.IsZero() && -closedTogether <= head && head <= time.Second && g.fitsAfter(last)
+	if head < -closedLongAgo || !(isBystander || (isVictim && isOwnPartial)) {
 		return nil, false
 	}
 	for _, c := range changes {
-		if at.IsZero() && len(closed) > 1 {
+		if last.at.IsZero() && len(last.nodes) > 1 {
 			c = c.unlessClosedApart()
 		}
 		for _, step := range c.settled().remedies() {
@@ -37,78 +51,94 @@ func (g Group) Reopening() (steps []checks.Remedy, replacesOwn bool) {
 			steps = append(steps, step)
 		}
 	}
-	return steps, len(steps) > 0 || (hasOwnObstacle && waitedBefore)
+	return steps, true
 }
 
-// isOverlooked reports whether the example would fit on a closed node that is not among its candidates.
-func (g Group) isOverlooked(node string) bool {
-	isCandidate := g.isCandidate(node)
-	g.near = g.Verdict.Groups
-	return !isCandidate && g.isOnlyClosed(node)
-}
-
-// ordinaryWorkers returns the nodes that take any pod when they are open.
-func (g Group) ordinaryWorkers() []*corev1.Node {
-	return slices.DeleteFunc(workersAmong(g.nodeEditor.nodes), func(node *corev1.Node) bool {
-		return isLeaving(node) || slices.ContainsFunc(closingTaints(node), func(t fit.Taint) bool {
-			return t.Key == fargate || reserves(t.Key) || g.isDedicated(node.Name, t)
-		})
+// fitsAfter reports whether the example has a node once a closure is taken back.
+func (g Group) fitsAfter(c closure) bool {
+	remains := func(f fit.Failure) bool {
+		isLifted := f.Taint != nil && (f.Taint.Key == corev1.TaintNodeUnschedulable || slices.Contains(c.taints, f.Taint.Key))
+		return !isLifted && f.Plugin != fit.NodeUnschedulable
+	}
+	return slices.ContainsFunc(g.Verdict.Groups, func(n fit.Group) bool {
+		return slices.Contains(n.Nodes, c.nodes[0].Name) && !slices.ContainsFunc(n.Failures, remains)
 	})
 }
 
-// closingTaints returns the taints that keep pods off a node, other than those of a cordon and of the control plane.
-func closingTaints(node *corev1.Node) (taints []fit.Taint) {
-	for _, t := range node.Spec.Taints {
-		if t.Effect != corev1.TaintEffectPreferNoSchedule && t.Key != corev1.TaintNodeUnschedulable && !kube.IsControlPlaneTaint(t.Key) {
-			taints = append(taints, fit.Taint{Key: t.Key, Value: t.Value, Effect: string(t.Effect)})
-		}
-	}
-	return taints
-}
-
-// closedLast returns the nodes that the latest operation has closed, and its time. If no time is known, it returns all closed nodes.
-func closedLast(nodes []*corev1.Node) (closed []*corev1.Node, at time.Time) {
+// lastClosure is not certain if a worker has failed, or got a taint of its own, well after it.
+func (g Group) lastClosure() (last closure, isCertain bool) {
+	workers := workersAmong(g.nodeEditor.nodes)
+	last.taints = g.commonTaints(workers)
 	closedAt := map[*corev1.Node]time.Time{}
-	for _, node := range nodes {
+	var otherwiseClosed time.Time
+	for _, node := range workers {
+		keys := closingTaints(node)
 		switch {
-		case node.Spec.Unschedulable:
+		case node.Spec.Unschedulable && !isLeaving(node):
 			closedAt[node] = lastWritten(node, cordonField)
-		case len(closingTaints(node)) > 0:
+		case !isLeaving(node) && slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(last.taints, key) }):
 			closedAt[node] = lastWritten(node, taintsField)
 		default:
+			if at := lastWritten(node, taintsField); (isLeaving(node) || len(keys) > 0 && !isPool(node)) && at.After(otherwiseClosed) {
+				otherwiseClosed = at
+			}
 			continue
 		}
-		if closed = append(closed, node); closedAt[node].After(at) {
-			at = closedAt[node]
+		if last.nodes = append(last.nodes, node); closedAt[node].After(last.at) {
+			last.at = closedAt[node]
 		}
 	}
-	return slices.DeleteFunc(closed, func(node *corev1.Node) bool { return at.Sub(closedAt[node]) > closedTogether }), at
+	last.nodes = slices.DeleteFunc(last.nodes, func(node *corev1.Node) bool { return last.at.Sub(closedAt[node]) > closedTogether })
+	last.nodes = last.nodes[:min(len(last.nodes), mostReopened)]
+	last.taints = slices.DeleteFunc(last.taints, func(key string) bool { // some cordoned nodes may have a taint of their own
+		return slices.ContainsFunc(last.nodes, func(node *corev1.Node) bool { return !slices.Contains(closingTaints(node), key) })
+	})
+	isEmpty := len(last.nodes) == 0 || len(g.nodeEditor.takeBack(last)) == 0
+	return last, !isEmpty && otherwiseClosed.Sub(last.at) <= closedTogether
 }
 
-// lift returns the changes that open some workers. A taint is removed only if every worker has it, or was cordoned before
-// the others were closed: a taint on some of them may reserve those, or mark a fault.
-func (e nodeEditor) lift(workers, closed []*corev1.Node, at time.Time) (changes []Change) {
-	if len(closed) == 0 {
-		return nil
-	}
-	closed = closed[:min(len(closed), mostReopened)]
-	if cordoned := namesOf(closed, func(node *corev1.Node) bool { return node.Spec.Unschedulable }); len(cordoned) > 0 {
-		changes = append(changes, e.uncordon("uncordon "+nodesNamed(cordoned), cordoned...))
-	}
-	var lifted []string
-	for _, t := range closingTaints(closed[0]) {
-		has := func(node *corev1.Node) bool {
-			return slices.ContainsFunc(node.Spec.Taints, func(own corev1.Taint) bool { return own.Key == t.Key })
+// commonTaints returns the keys of the taints that reserve no node: no workload tolerates them, and all workers have them,
+// apart from pools and cordoned nodes. A taint on one of several nodes may mark a fault.
+func (g Group) commonTaints(workers []*corev1.Node) (keys []string) {
+	count := map[string]int{}
+	for _, node := range workers {
+		for _, key := range closingTaints(node) {
+			if count[key]++; count[key] == min(2, len(workers)) {
+				keys = append(keys, key)
+			}
 		}
+	}
+	return slices.DeleteFunc(keys, func(key string) bool {
 		isSpared := func(node *corev1.Node) bool {
-			return !has(node) && !(node.Spec.Unschedulable && at.Sub(lastWritten(node, cordonField)) > closedTogether)
+			return !slices.Contains(closingTaints(node), key) && !node.Spec.Unschedulable && !isPool(node)
 		}
-		if slices.Contains(lifted, t.Key) || slices.ContainsFunc(workers, isSpared) {
-			continue
+		isAutomatic := kube.IsManagedTaint(key) || kube.IsAutoscalerTaint(key) || key == fargate
+		return isAutomatic || reserves(key) || g.isTolerated(key) || slices.ContainsFunc(workers, isSpared)
+	})
+}
+
+// closingTaints returns the keys of the taints that keep pods off a node, other than those of a cordon and of the control plane.
+func closingTaints(node *corev1.Node) (keys []string) {
+	for _, t := range node.Spec.Taints {
+		isOrdinary := t.Key != corev1.TaintNodeUnschedulable && !kube.IsControlPlaneTaint(t.Key)
+		if isOrdinary && t.Effect != corev1.TaintEffectPreferNoSchedule && !slices.Contains(keys, t.Key) {
+			keys = append(keys, t.Key)
 		}
-		lifted = append(lifted, t.Key)
-		names := namesOf(closed, has)
-		changes = append(changes, e.untaint("remove taint "+t.Key+" from "+nodesNamed(names), fit.Taint{Key: t.Key}, names...).unless(meantToRepel))
+	}
+	return keys
+}
+
+func isPool(node *corev1.Node) bool {
+	return !isLeaving(node) && slices.ContainsFunc(closingTaints(node), func(key string) bool { return reserves(key) || key == fargate })
+}
+
+func (e nodeEditor) takeBack(c closure) (changes []Change) {
+	if names := namesOf(c.nodes, func(node *corev1.Node) bool { return node.Spec.Unschedulable }); len(names) > 0 {
+		changes = append(changes, e.uncordon("uncordon "+nodesNamed(names), names...))
+	}
+	for _, key := range c.taints {
+		names := namesOf(c.nodes, func(*corev1.Node) bool { return true })
+		changes = append(changes, e.untaint("remove taint "+key+" from "+nodesNamed(names), fit.Taint{Key: key}, names...).unless(meantToRepel))
 	}
 	return changes
 }
