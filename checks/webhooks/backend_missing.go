@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	ranking "github.com/ktriage/ktriage/internal/model/impact"
 )
 
 //go:embed backend_missing.md
@@ -76,6 +77,8 @@ func backendMissing(p *checks.Pass) {
 		}
 		switch {
 		case len(bad) > 0:
+			// The report follows the first Service to its workload.
+			slices.SortStableFunc(bad, func(a, b hook) int { return b.impact().status.Severity() - a.impact().status.Severity() })
 			v := worst.report(p, t)
 			if areLeftovers(p, bad) {
 				removeLeftovers(p, v, bad[0].Service, reinstall)
@@ -85,13 +88,33 @@ func backendMissing(p *checks.Pass) {
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")
-				h.marks(v, h.impact().takes)
+				h.marksMissing(v)
+			}
+			if !slices.ContainsFunc(bad, hook.holdsAll) {
+				v.Flag(ranking.Slight)
 			}
 		case last == "":
 			p.Nothing(t, "is called by URL at %s, whose backend is not visible", c[0].Host)
 		default:
 			p.OK(t, "%s", last)
 		}
+	}
+}
+
+// holdsAll reports whether every request that a webhook's rules and namespaceSelector match needs its answer.
+func (h hook) holdsAll() bool { return h.Closed && !h.OptIn() }
+
+// marksMissing is marks for a webhook without a backend. One that fails open or is opt-in holds up no ordinary request, so it
+// does not concern the whole cluster, however many namespaces it selects.
+func (h hook) marksMissing(v *checks.Verdict) {
+	if h.holdsAll() || h.reach == nil || h.reach.Namespaces == 0 {
+		h.marks(v, h.impact().takes)
+		return
+	}
+	h.identify(v)
+	v.With(condition.Intercepts, h.impact().takes...)
+	if known, _ := checks.Finding(*v).Measured(condition.Namespaces); float64(h.reach.Namespaces) > known {
+		v.Measure(condition.Namespaces, float64(h.reach.Namespaces))
 	}
 }
 

@@ -71,7 +71,7 @@ func failingClosed(p *checks.Pass) {
 			if areLeftovers(p, bad) {
 				removeLeftovers(p, v, bad[0].Service, reinstall)
 			} else {
-				adviseOnCalls(p, v, bypass{failing: bad, behind: hooksBehind(p, calls, bad), isHanging: worst.timedOut, recipe: openRecipe})
+				adviseOnCalls(p, v, calls, bypass{failing: bad, behind: hooksBehind(p, calls, bad), isHanging: worst.timedOut, recipe: openRecipe})
 			}
 			for _, h := range bad {
 				saw(v, calls, h, p)
@@ -87,9 +87,9 @@ func failingClosed(p *checks.Pass) {
 }
 
 // adviseOnCalls adds the steps for webhooks whose backend exists, and cannot be called.
-func adviseOnCalls(p *checks.Pass, v *checks.Verdict, b bypass) {
+func adviseOnCalls(p *checks.Pass, v *checks.Verdict, calls calls, b bypass) {
 	v.OnlyRemedy(findCallErrors, showWebhook)
-	if !narrow(p, v, b.failing, whileRejecting, repairBackend) {
+	if !narrow(p, v, b.failing, unlessWorking(calls, b.failing, whileRejecting), repairBackend) {
 		v.OnlyRemedy(repairBackend)
 	}
 	v.OnlyRemedy(b.waysOut()...)

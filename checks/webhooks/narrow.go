@@ -125,9 +125,21 @@ func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrow
 	timesOut := slices.ContainsFunc(ofBackend, func(h hook) bool { return calls.of(h).Opened.Window > 0 && waitsItOut(h) && h.Wait > time.Second })
 	delayingControlPlane := slices.DeleteFunc(slices.Clone(ofBackend), func(h hook) bool { return h.Closed || !h.holdsControlPlane() })
 	isUnbearable := totalWait(delayingControlPlane) >= unbearableWait
-	return func(h hook) narrowing {
+	return unlessWorking(calls, hanging, func(h hook) narrowing {
 		holds := h.holdsControlPlane()
 		return narrowing{controlPlane: holds, lateAnswers: holds && timesOut && isUnbearable && !h.Closed && !answers(h) && h.Wait > time.Second}
+	})
+}
+
+// unlessWorking spares the webhooks that answered every call of the window at once. One path of a backend can fail while another works.
+func unlessWorking(calls calls, failing []hook, needs func(hook) narrowing) func(hook) narrowing {
+	return func(h hook) narrowing {
+		x := calls.of(h)
+		isFailing := slices.ContainsFunc(failing, func(other hook) bool { return other.Name == h.Name && other.Type() == h.Type() })
+		if !isFailing && x.Calls.Window.Count > 0 && x.Calls.Window.Mean() < 1 && x.Failed.Window+x.Opened.Window == 0 {
+			return narrowing{}
+		}
+		return needs(h)
 	}
 }
 

@@ -6,6 +6,7 @@ import "github.com/ktriage/ktriage/checks/condition"
 const Witness condition.Flag = "witness"
 
 // Slight marks a message about short delays that the run's metrics also count, and find within their threshold.
+// It also marks a failure that holds up no ordinary request, such as that of a webhook that fails open.
 const Slight condition.Flag = "slight"
 
 // NoSandboxes marks a finding about a node that can create the sandbox of no new pod, as when it lacks the sandbox image.
