@@ -44,7 +44,7 @@ type Refusal struct {
 	Missing int           // pods
 	Oldest  time.Duration // of the example
 	Undated bool          // Oldest is only a lower bound
-	Example string        // namespace/name of the one that waits longest, apart from chronic ones
+	Example string        // namespace/name of the one that waits longest, or of the newest if HasChronic
 	Message string        // its own
 	// Owners are the Deployments of the ReplicaSets, "Deployment ns/name"; the
 	// first few.
@@ -109,6 +109,7 @@ var Refused = &collectors.Fact[Refusals]{
 					return Refusals{}, gap
 				}
 				r.out.NoReplicaSets, r.out.NoDeployments = rs[0].Gap, rs[1].Gap
+				r.preferNewIncidents()
 				slices.SortStableFunc(r.out.By, func(a, b Refusal) int {
 					return cmp.Or(-cmp.Compare(a.Missing, b.Missing), cmp.Compare(a.By, b.By), cmp.Compare(a.Name, b.Name))
 				})
@@ -121,6 +122,17 @@ var Refused = &collectors.Fact[Refusals]{
 type refusals struct {
 	now time.Time
 	out Refusals
+	// newest has the latest example for each of out.By.
+	newest []Refusal
+}
+
+// preferNewIncidents replaces each example that is chronic.
+func (r *refusals) preferNewIncidents() {
+	for i, newest := range r.newest {
+		if x := &r.out.By[i]; newest.Example != "" && IsChronicBeside(x.Oldest, newest.Oldest) {
+			x.Oldest, x.Example, x.Message, x.HasChronic = newest.Oldest, newest.Example, newest.Message, true
+		}
+	}
 }
 
 func (r *refusals) add(_ int, o objects.Object) {
@@ -161,17 +173,18 @@ func (r *refusals) refused(o *appsv1.ReplicaSet, missing int, c appsv1.ReplicaSe
 	}
 	if i < 0 {
 		i = len(r.out.By)
-		r.out.By = append(r.out.By, Refusal{By: by, Name: strings.Clone(name)})
+		r.out.By, r.newest = append(r.out.By, Refusal{By: by, Name: strings.Clone(name)}), append(r.newest, Refusal{})
 	}
 	x := &r.out.By[i]
 	x.Objects++
 	x.Missing += missing
 	x.Undated = x.Undated || objects.Undated(o) || c.LastTransitionTime.IsZero()
 	age := knownAge(r.now, c.LastTransitionTime.Time)
-	isChronic, isNewIncident := IsChronicBeside(age, x.Oldest), IsChronicBeside(x.Oldest, age)
-	x.HasChronic = x.HasChronic || (x.Example != "" && (isChronic || isNewIncident))
-	if x.Example == "" || isNewIncident || (age > x.Oldest && !isChronic) {
+	if x.Example == "" || age > x.Oldest {
 		x.Oldest, x.Example, x.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.Quotation(c.Message)
+	}
+	if newest := &r.newest[i]; !c.LastTransitionTime.IsZero() && (newest.Example == "" || age < newest.Oldest) {
+		newest.Oldest, newest.Example, newest.Message = age, strings.Clone(o.Namespace+"/"+o.Name), collectors.Quotation(c.Message)
 	}
 	for _, owner := range o.OwnerReferences {
 		if owner.Kind == "Deployment" && len(x.Owners) < maxOwners {

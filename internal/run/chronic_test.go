@@ -114,6 +114,13 @@ func TestTheRepairOfAnOutageLeavesBystandersAlone(t *testing.T) {
 		"a tolerated taint": {clusterOf(twoWorkers(cordonTaint, pci), tolerant), uncordon},
 		"only a spot pool":  {clusterOf(twoWorkers(cordonTaint, "{key: kubernetes.azure.com/scalesetpriority, effect: NoSchedule}"), huge), uncordon},
 		"a later fault":     {clusterOf(append(twoWorkers(cordonTaint), taintedNode("a-bad", time.Minute, fault)), small), uncordon},
+		"two later faults": {
+			clusterOf([]string{
+				taintedNode("w-1", 15*time.Minute, cordonTaint), taintedNode("w-2", 15*time.Minute, cordonTaint),
+				taintedNode("x-1", 3*time.Minute, fault), taintedNode("x-2", 3*time.Minute, fault),
+			}, small), uncordon,
+		},
+		"a node in quarantine": {clusterOf(append(twoWorkers(cordonTaint), taintedNode("x-1", time.Minute, cordonTaint, fault)), huge), uncordon},
 		"failing workers": {
 			clusterOf(append(twoWorkers("{key: node.kubernetes.io/disk-pressure, effect: NoSchedule}"), taintedNode("a-bad", 5*time.Hour, cordonTaint, fault)), small), "",
 		},
@@ -154,6 +161,7 @@ status: {hard: {requests.memory: 4Gi}, used: {requests.memory: 4Gi}}
 `
 	for _, tc := range []struct{ old, fresh, want string }{
 		{rejected("trainer", "4Ti", aMonth), rejected("web", "1Gi", 3*time.Minute), "5Gi"},
+		{rejected("api", "1Gi", 20*time.Hour), rejected("web", "1Gi", 3*time.Minute) + "---\n" + rejected("trainer", "4Ti", 40*time.Hour), "6Gi"},
 		{rejected("api", "1Gi", 25*time.Hour), rejected("web", "1Gi", 23*time.Hour), "6Gi"},
 	} {
 		got := firstRepair(t, cluster+tc.old+"---\n"+tc.fresh, controllers.FailedCreate)

@@ -27,19 +27,19 @@ func (g Group) Reopening() (steps []checks.Remedy, replacesOwn bool) {
 	}
 	last, isCertain := g.lastClosure()
 	hasOwnObstacle := !slices.ContainsFunc(g.near, func(n fit.Group) bool { return len(n.Nodes) > 0 && g.isOnlyClosed(n.Nodes[0]) })
-	var head time.Duration // by how much the pod's wait precedes the closure
+	var waitedBefore time.Duration // the closure; negative if the pod came later
 	if !last.at.IsZero() && !g.Since.IsZero() {
-		head = last.at.Sub(g.Since)
+		waitedBefore = last.at.Sub(g.Since)
 	}
 	if !isCertain {
-		return nil, hasOwnObstacle && head > time.Second
+		return nil, hasOwnObstacle && waitedBefore > time.Second
 	}
 	changes := g.nodeEditor.takeBack(last)
-	isBystander := hasOwnObstacle || head > closedLongAgo
+	isBystander := hasOwnObstacle || waitedBefore > closedLongAgo
 	// The model opens only one node that was closed twice. It also prefers an old cordon, or a toleration, to a new taint beside them.
 	isOwnPartial := len(changes) > 1 || len(g.Changes) == 0 || !g.Changes[0].restores || !g.isCandidate(last.nodes[0].Name)
-	isVictim := !last.at.IsZero() && -closedTogether <= head && head <= time.Second && g.fitsAfter(last)
-	if head < -closedLongAgo || !(isBystander || (isVictim && isOwnPartial)) {
+	isVictim := !last.at.IsZero() && -closedTogether <= waitedBefore && waitedBefore <= time.Second && g.fitsAfter(last)
+	if waitedBefore < -closedLongAgo || !(isBystander || (isVictim && isOwnPartial)) {
 		return nil, false
 	}
 	for _, c := range changes {
@@ -73,7 +73,10 @@ func (g Group) lastClosure() (last closure, isCertain bool) {
 	var otherwiseClosed time.Time
 	for _, node := range workers {
 		keys := closingTaints(node)
+		isOwn := func(key string) bool { return !slices.Contains(last.taints, key) && !g.isTolerated(key) }
 		switch {
+		case node.Spec.Unschedulable && !isLeaving(node) && !isPool(node) && slices.ContainsFunc(keys, isOwn): // it is in quarantine
+			continue
 		case node.Spec.Unschedulable && !isLeaving(node):
 			closedAt[node] = lastWritten(node, cordonField)
 		case !isLeaving(node) && slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(last.taints, key) }):
@@ -98,11 +101,14 @@ func (g Group) lastClosure() (last closure, isCertain bool) {
 }
 
 // commonTaints returns the keys of the taints that reserve no node: no workload tolerates them, and all workers have them,
-// apart from pools and cordoned nodes. A taint on one of several nodes may mark a fault.
+// apart from pools and nodes that were cordoned long before. A taint on some of them may mark a fault.
 func (g Group) commonTaints(workers []*corev1.Node) (keys []string) {
-	count := map[string]int{}
+	count, added := map[string]int{}, map[string]time.Time{}
 	for _, node := range workers {
 		for _, key := range closingTaints(node) {
+			if at := lastWritten(node, taintsField); at.After(added[key]) {
+				added[key] = at
+			}
 			if count[key]++; count[key] == min(2, len(workers)) {
 				keys = append(keys, key)
 			}
@@ -110,7 +116,9 @@ func (g Group) commonTaints(workers []*corev1.Node) (keys []string) {
 	}
 	return slices.DeleteFunc(keys, func(key string) bool {
 		isSpared := func(node *corev1.Node) bool {
-			return !slices.Contains(closingTaints(node), key) && !node.Spec.Unschedulable && !isPool(node)
+			cordoned := lastWritten(node, cordonField)
+			isRetired := node.Spec.Unschedulable && !cordoned.IsZero() && added[key].Sub(cordoned) > closedLongAgo
+			return !slices.Contains(closingTaints(node), key) && !isRetired && !isPool(node)
 		}
 		isAutomatic := kube.IsManagedTaint(key) || kube.IsAutoscalerTaint(key) || key == fargate
 		return isAutomatic || reserves(key) || g.isTolerated(key) || slices.ContainsFunc(workers, isSpared)
