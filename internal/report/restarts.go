@@ -36,7 +36,13 @@ func (r Restart) Covers(p Period) bool {
 	return !p.From.Before(r.At.Add(-stopping)) && !p.To.After(r.At.Add(settling))
 }
 
-// restartsAround returns the starts with which one of the problems ended, and the planned ones that are still settling.
+// IsSettling reports whether trouble at some time may be a passing effect of the restart. That needs a planned one, or that of
+// an API server: its clients then lose their Leases and their watches.
+func (r Restart) IsSettling(at time.Time) bool {
+	return (r.Planned || r.Program == condition.APIServer) && r.Covers(Period{From: at, To: at})
+}
+
+// restartsAround returns the starts with which one of the problems ended, and those that are still settling.
 func restartsAround(s *collectors.Snapshot, ended []Problem) (restarts []Restart) {
 	instances, _ := cluster.Instances.One(s)
 	for _, i := range instances {
@@ -46,7 +52,7 @@ func restartsAround(s *collectors.Snapshot, ended []Problem) (restarts []Restart
 			r.Planned = slices.ContainsFunc(IssueTimes(chain.Leaf()), func(at time.Time) bool { return isFirstStartAfter(i, at) })
 		}
 		endsWithIt := func(p Period) bool { return r.Covers(Period{From: p.To, To: p.To}) }
-		isSettling := r.Planned && i.Restarts > 0 && endsWithIt(Period{To: s.At})
+		isSettling := i.Restarts > 0 && r.IsSettling(s.At)
 		if isSettling || slices.ContainsFunc(ended, func(p Problem) bool { return slices.ContainsFunc(p.Times(), endsWithIt) }) {
 			restarts = append(restarts, r)
 		}

@@ -84,10 +84,10 @@ func (d *Delivery) hasNews(rep *report.Report) bool {
 	})
 }
 
-// isRestarting reports whether the API server has stopped since a run began, or has just got a new certificate or loaded it.
+// isRestarting reports whether the API server has stopped since a run began, has just restarted, or has just got a new certificate.
 func isRestarting(ctx context.Context, rep *report.Report, open func() (*run.Origin, error)) bool {
 	now := rep.FinishedAt()
-	if slices.ContainsFunc(rep.Restarts, func(r report.Restart) bool { return r.Planned && r.Covers(report.Period{From: now, To: now}) }) {
+	if slices.ContainsFunc(rep.Restarts, func(r report.Restart) bool { return r.IsSettling(now) }) {
 		return true
 	}
 	o, err := open()

@@ -1,13 +1,16 @@
 package delivery
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
 	rt "github.com/ktriage/ktriage/internal/report/reporttest"
+	"github.com/ktriage/ktriage/internal/run"
 )
 
 func TestARunWaitsOutARestartButNotAnOutage(t *testing.T) {
@@ -36,6 +39,21 @@ func TestARepetitionLosesNothingThatTheFirstRunFound(t *testing.T) {
 	}
 	if got := repeat(rt.RunAt("0s", rt.Stall(rt.Period("-5m", "-4m"))), rt.RunAt("20s")); len(got.Ended) != 1 {
 		t.Errorf("got %d episodes, want that of the first run", len(got.Ended))
+	}
+}
+
+func TestARunWaitsForTheClientsOfACrashedAPIServer(t *testing.T) {
+	noOrigin := func() (*run.Origin, error) { return nil, errors.New("no cluster") }
+	for _, tc := range []struct {
+		program condition.Program
+		ago     time.Duration
+		want    bool
+	}{{condition.APIServer, 45 * time.Second, true}, {condition.APIServer, 5 * time.Minute, false}, {condition.Scheduler, 45 * time.Second, false}} {
+		rep := rt.RunAt("0s")
+		rep.Restarts = []report.Restart{{Program: tc.program, Node: "cp-1", At: rep.StartedAt.Add(-tc.ago)}}
+		if got := isRestarting(t.Context(), rep, noOrigin); got != tc.want {
+			t.Errorf("%s restarted %s ago: got %t, want %t", tc.program, tc.ago, got, tc.want)
+		}
 	}
 }
 
