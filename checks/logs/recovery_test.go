@@ -361,3 +361,14 @@ func TestADenialAtAStartIsNoRelapse(t *testing.T) {
 		{"four after the first", fileSet{"kube-scheduler.log": denials(3, 140, 200, 260, 320)}, "refl-watch"},
 	})
 }
+
+func TestAnAddedMemberEndsItsRejection(t *testing.T) {
+	line := func(s int, level, rest string) string {
+		return `{"level":"` + level + `","ts":"` + timeAt(s) + `","caller":"etcdserver/server.go:1","msg":` + rest + "}\n"
+	}
+	rejected := line(0, "warn", `"rejecting member add request","error":"etcdserver: unhealthy cluster"`)
+	testRecovery(t, []recoveryCase{
+		{"the retry succeeds", fileSet{"etcd.log": rejected + line(2, "info", `"added member"`)}, ""},
+		{"a member is only loaded", fileSet{"etcd.log": rejected + line(2, "info", `"recovered/added member from store"`)}, "etcd-log-membership"},
+	})
+}
