@@ -113,9 +113,7 @@ func (h hook) marksMissing(v *checks.Verdict) {
 	}
 	h.identify(v)
 	v.With(condition.Intercepts, h.impact().takes...)
-	if known, _ := checks.Finding(*v).Measured(condition.Namespaces); float64(h.reach.Namespaces) > known {
-		v.Measure(condition.Namespaces, float64(h.reach.Namespaces))
-	}
+	reachesAtLeast(v, h.reach.Namespaces)
 }
 
 // adviseOnBackend adds the steps for webhooks whose backend may come back.

@@ -101,9 +101,7 @@ func (h hook) cover(v *checks.Verdict) {
 		v.Flag(condition.ClusterWide)
 		return
 	}
-	if known, _ := checks.Finding(*v).Measured(condition.Namespaces); float64(r.Namespaces) > known {
-		v.Measure(condition.Namespaces, float64(r.Namespaces))
-	}
+	reachesAtLeast(v, r.Namespaces)
 	switch {
 	case h.Namespaces.Matches(labels.Set{}), r.Namespaces > 1 && 2*r.Namespaces >= h.all, r.Leases,
 		slices.ContainsFunc(h.Vital(), func(r string) bool { return slices.Contains(clusterScoped, r) }):
@@ -112,6 +110,13 @@ func (h hook) cover(v *checks.Verdict) {
 		v.With(condition.Namespace, "kube-system")
 	default:
 		v.With(condition.Namespace, r.Example)
+	}
+}
+
+// reachesAtLeast keeps the largest number of namespaces among the webhooks of a finding.
+func reachesAtLeast(v *checks.Verdict, namespaces int) {
+	if known, _ := checks.Finding(*v).Measured(condition.Namespaces); float64(namespaces) > known {
+		v.Measure(condition.Namespaces, float64(namespaces))
 	}
 }
 
