@@ -70,8 +70,12 @@ func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pendi
 	if !found {
 		return
 	}
-	steps, replacesOwn := group.Reopening()
-	if !replacesOwn || !findings[i].Has(identity.OfNodes) {
+	var steps []checks.Remedy
+	replacesOwn := false
+	if findings[i].Has(identity.OfNodes) {
+		steps, replacesOwn = group.Reopening()
+	}
+	if !replacesOwn {
 		steps = adviseAll(group, table, t).Steps()
 	}
 	steps = redact.Value(steps)

@@ -31,10 +31,10 @@ func (g Group) Reopening() (steps []checks.Remedy, replacesOwn bool) {
 	if !last.at.IsZero() && !g.Since.IsZero() {
 		waitedBefore = last.at.Sub(g.Since)
 	}
-	if !isCertain {
+	changes := g.nodeEditor.takeBack(last)
+	if !isCertain || len(changes) == 0 {
 		return nil, hasOwnObstacle && waitedBefore > time.Second
 	}
-	changes := g.nodeEditor.takeBack(last)
 	isBystander := hasOwnObstacle || waitedBefore > closedLongAgo
 	// The model opens only one node that was closed twice. It also prefers an old cordon, or a toleration, to a new taint beside them.
 	isOwnPartial := len(changes) > 1 || len(g.Changes) == 0 || !g.Changes[0].restores || !g.isCandidate(last.nodes[0].Name)
@@ -96,8 +96,7 @@ func (g Group) lastClosure() (last closure, isCertain bool) {
 	last.taints = slices.DeleteFunc(last.taints, func(key string) bool { // some cordoned nodes may have a taint of their own
 		return slices.ContainsFunc(last.nodes, func(node *corev1.Node) bool { return !slices.Contains(closingTaints(node), key) })
 	})
-	isEmpty := len(last.nodes) == 0 || len(g.nodeEditor.takeBack(last)) == 0
-	return last, !isEmpty && otherwiseClosed.Sub(last.at) <= closedTogether
+	return last, otherwiseClosed.Sub(last.at) <= closedTogether
 }
 
 // commonTaints returns the keys of the taints that reserve no node: no workload tolerates them, and all workers have them,
@@ -141,6 +140,9 @@ func isPool(node *corev1.Node) bool {
 }
 
 func (e nodeEditor) takeBack(c closure) (changes []Change) {
+	if len(c.nodes) == 0 {
+		return nil
+	}
 	if names := namesOf(c.nodes, func(node *corev1.Node) bool { return node.Spec.Unschedulable }); len(names) > 0 {
 		changes = append(changes, e.uncordon("uncordon "+nodesNamed(names), names...))
 	}
