@@ -66,6 +66,9 @@ func schema(t *testing.T, closed bool) []byte {
 			if of == reflect.TypeFor[report.Identity]() {
 				return "ProblemIdentity" // Identity is that of a cluster
 			}
+			if of == reflect.TypeFor[report.Incident]() {
+				return "TrackedIncident" // Incident is that of a healthy record
+			}
 			if of == reflect.TypeFor[edit.Tool]() {
 				return "OwnerTool" // Tool is ktriage itself
 			}
