@@ -1,7 +1,6 @@
-// Package compat tests that the interface of each release still exists and that
-// the files it wrote still open. Everything in testdata/COMMIT was produced or
+// Package compat tests that the interface of the newest release still exists, and that
+// the files which any release wrote still open. Everything in testdata/COMMIT was produced or
 // accepted by that commit and must never be regenerated.
-// "make compat" compares the exported Go API.
 package compat
 
 import (
@@ -33,10 +32,14 @@ var releases = []release{
 	{commit: "05691949", run: "20261229T061244.588Z", server: "https://127.0.0.1:26443"},                // webhook-open
 	{commit: "3e43b2d5", run: "20270101T033106.355Z", server: "https://10.88.0.11:6443", oneNode: true}, // webhook-open
 	{commit: "d2ceb72e", run: "20270102T210449.217Z"},
+	{commit: "ad59c553", run: "20270105T062149.509Z"},
 }
 
-// onClusters has the releases that wrote their fixtures on a real cluster. The others ran on a simulated node, and so have no
-// plan, ConfigMap or capture of ktriage watch. The tests of fileedit and objectedit undo their unfinished edits.
+// newest is the only release with fixtures of its interface, which includes that of the earlier ones.
+var newest = releases[len(releases)-1]
+
+// onClusters has the releases that wrote their fixtures on a real cluster. The others ran on a simulated node or API server,
+// and so have no recipe's plan and no capture of ktriage watch. The tests of fileedit and objectedit undo the edits of d2ceb72e.
 var onClusters = releases[:5]
 
 func (r release) file(name string) string { return "testdata/" + r.commit + "/" + name }
@@ -69,7 +72,7 @@ func (m machine) ktriage(t *testing.T, want int, args ...string) string {
 		Getenv: func(name string) string { return m.variables[name] }, Now: func() time.Time { return time.Now().Add(m.ahead) },
 	})
 	if got != want {
-		t.Fatalf("ktriage %q: got exit code %d, want %d\n%s", args, got, want, &stderr)
+		t.Fatalf("ktriage %q: got exit code %d, want %d\n%s%s", args, got, want, &stdout, &stderr)
 	}
 	return stdout.String()
 }

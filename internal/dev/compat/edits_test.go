@@ -1,15 +1,10 @@
 package compat
 
 import (
-	"encoding/json"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"regexp"
 	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
@@ -77,29 +72,6 @@ func testJournalOfFileEdits(t *testing.T, r release) {
 	}
 }
 
-// An objectStore serves and updates objects by their paths.
-type objectStore struct {
-	sync.Mutex
-	objects map[string]json.RawMessage
-}
-
-func (s *objectStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.Lock()
-	defer s.Unlock()
-	object, exists := s.objects[r.URL.Path]
-	if !exists {
-		object = []byte("{}") // health checks pass, and lists are empty
-	}
-	if r.Method == http.MethodPut {
-		object, _ = io.ReadAll(r.Body)
-		if !r.URL.Query().Has("dryRun") {
-			s.objects[r.URL.Path] = object
-		}
-	}
-	w.Header().Set("Content-Type", "application/json")
-	w.Write(object)
-}
-
 func TestJournalOfObjectEdits(t *testing.T) {
 	t.Parallel()
 	eachOf(t, editing, testJournalOfObjectEdits)
@@ -110,14 +82,10 @@ func testJournalOfObjectEdits(t *testing.T, r release) {
 	for state, name := range map[string]string{"done": "finished", "unfinished": "unfinished"} {
 		t.Run(state, func(t *testing.T) {
 			t.Parallel()
-			store := &objectStore{objects: decode[map[string]json.RawMessage](t, read(t, r.file("objects.json")))}
-			server := httptest.NewServer(store)
-			defer server.Close()
+			store := r.serveObjects(t)
 			listAndUndo(t, state, "ConfigMap shop/"+name, "--host-root", t.TempDir(), "--state-dir", r.copyOf(t, "state"),
-				"--kubeconfig", kubeconfig(t, map[string]any{"server": server.URL}))
-			store.Lock()
-			defer store.Unlock()
-			if got := leaves(t, string(store.objects["/api/v1/namespaces/shop/configmaps/"+name]))["/data/mode"]; got != "old" {
+				"--kubeconfig", kubeconfig(t, map[string]any{"server": store.url}))
+			if got := leaves(t, store.get("/api/v1/namespaces/shop/configmaps/"+name))["/data/mode"]; got != "old" {
 				t.Errorf("got mode %v, want old", got)
 			}
 		})

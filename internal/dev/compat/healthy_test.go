@@ -51,7 +51,7 @@ func testHealthyRecordInTheStateDirectory(t *testing.T, r release) {
 }
 
 func TestHealthyRecordInACapture(t *testing.T) {
-	eachOf(t, releases[3:], testHealthyRecordInACapture)
+	eachOf(t, releases[3:6], testHealthyRecordInACapture)
 }
 
 func testHealthyRecordInACapture(t *testing.T, r release) {

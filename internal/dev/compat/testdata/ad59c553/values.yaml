@@ -24,6 +24,10 @@ serve:
   interval: 5m
   # The Service's port.
   port: 80
+  # With etcd.enabled the pod uses its node's network, so it listens on 127.0.0.1 only:
+  # a port-forward works, and connections to the Service do not. With true, anyone who
+  # can reach port 9890 of that node can read the report, without credentials.
+  exposeOnNode: false
 
 # Query etcd directly, from a control-plane node, with its client certificate. The pod
 # runs as root without capabilities, because root owns the key. The namespace needs the
@@ -58,8 +62,14 @@ probe:
   # The canary's image. The default is the nodes' pause image.
   image: ""
 
+# With false, the chart creates no Role or RoleBinding in kube-system, for clusters that
+# deny them, such as GKE Autopilot. Checks that need that namespace's logs, ConfigMaps or
+# a port-forward are then unknown, report creates no Events, and defrag cannot be enabled.
+kubeSystemRoles: true
+
 # Namespaces besides kube-system in which ktriage may port-forward to pods, to read
-# the serving certificates of webhooks and extension API servers. They must exist.
+# the serving certificates of webhooks and extension API servers that it cannot reach
+# directly. They must exist.
 webhookNamespaces: []
 
 # Create a FlowSchema and a PriorityLevelConfiguration (API Priority and Fairness) with
@@ -102,7 +112,9 @@ resources:
 
 # Added to the toleration of the control-plane taint.
 tolerations: []
+# Added to kubernetes.io/os: linux.
 nodeSelector: {}
+# The pods of etcd and defrag also require the label node-role.kubernetes.io/control-plane.
 affinity: {}
 priorityClassName: ""
 

@@ -1,0 +1,89 @@
+package compat
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
+)
+
+// The plan of ad59c553 deletes the webhook configurations gate and limits. It was killed while it verified the second deletion.
+const (
+	unfinishedPlan = "6224b2"
+	webhooks       = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/"
+)
+
+var planning = release{commit: "ad59c553"}
+
+// An interruption is the cluster and the state directory, a minute after that plan has begun.
+type interruption struct {
+	*objectStore
+	machine
+	stateDir string
+	flags    []string
+}
+
+func interrupted(t *testing.T) interruption {
+	x := interruption{objectStore: planning.serveObjects(t), stateDir: planning.copyOf(t, "state")}
+	x.ahead = time.Until(x.record(t).Created.Add(time.Minute))
+	x.flags = []string{"--state-dir", x.stateDir, "--kubeconfig", x.kubeconfig(t)}
+	return x
+}
+
+func (x interruption) fix(t *testing.T, want int, args string) string {
+	t.Helper()
+	return x.ktriage(t, want, append(strings.Fields("fix "+args), x.flags...)...)
+}
+
+func (x interruption) record(t *testing.T) *sequence.Record {
+	t.Helper()
+	record, err := sequence.StoreIn(x.stateDir).Find(unfinishedPlan)
+	if record == nil {
+		t.Fatalf("the plan was not found: %v", err)
+	}
+	return record
+}
+
+func TestJournalOfAPlan(t *testing.T) {
+	x := interrupted(t)
+	wantWhole(t, read(t, planning.file("state/plans/"+unfinishedPlan+".json")), encode(t, x.record(t)))
+	if list := x.fix(t, 0, "undo --list"); !regexp.MustCompile(unfinishedPlan + ` +\S+ +unfinished`).MatchString(list) {
+		t.Errorf("the plan is not listed as unfinished:\n%s", list)
+	}
+}
+
+func TestAnUnfinishedPlanIsResumed(t *testing.T) {
+	t.Parallel()
+	x := interrupted(t)
+	for _, namespace := range []string{"kube-system", "shop"} { // the controller manager has caught up since the deletions
+		for resource, name := range map[string]string{"serviceaccounts": "default", "configmaps": "kube-root-ca.crt"} {
+			x.put(path.Join("/api/v1/namespaces", namespace, resource, name), fmt.Sprintf(`{"metadata":{"namespace":%q,"name":%q}}`, namespace, name))
+		}
+	}
+	const cannotTell = 3 // the simulated API server has no metrics that show admission at work
+	out := x.fix(t, cannotTell, "--resume "+unfinishedPlan+" --yes --node=false --sampling-window 1s --wait 0")
+	if got := x.record(t); got.Stage != sequence.Applied || len(got.Steps[0].EditIDs) != 1 || len(got.Steps[1].EditIDs) != 2 {
+		t.Errorf("got %+v, want an applied plan that has repeated only its second step\n%s", got, out)
+	}
+	if left := x.get(webhooks+"gate") + x.get(webhooks+"limits"); left != "" {
+		t.Errorf("this was not deleted: %s", left)
+	}
+}
+
+func TestAnUnfinishedPlanIsUndone(t *testing.T) {
+	t.Parallel()
+	x := interrupted(t)
+	x.fix(t, 0, "undo "+unfinishedPlan+" --yes")
+	if got := x.record(t).Stage; got != sequence.Undone {
+		t.Errorf("got the stage %s, want %s", got, sequence.Undone)
+	}
+	for _, name := range []string{"gate", "limits"} {
+		if got := leaves(t, x.get(webhooks+name))["/webhooks/0/name"]; got != name+".example.com" {
+			t.Errorf("%s: got the webhook %v, want it restored", name, got)
+		}
+	}
+}
