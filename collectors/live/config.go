@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
@@ -38,6 +39,9 @@ type Config struct {
 	// ForwardToken lets the kubeconfig's bearer token go to components whose
 	// serving certificate nobody vouches for.
 	ForwardToken bool
+	// MetricsAccount is a ServiceAccount that may only read metrics. If it has a name, those components get
+	// its token and never the kubeconfig's, even with ForwardToken. Its namespace defaults to the kubeconfig's.
+	MetricsAccount types.NamespacedName
 
 	// HostRoot is where the host's file system is mounted: empty outside of a
 	// container. Files that were given by flag or environment are not under it.

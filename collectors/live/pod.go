@@ -139,23 +139,34 @@ func (s *Source) askPort(ctx context.Context, a attempt, who, addr string, p pod
 		return nil, collectors.Gapf(collectors.Bug, "%s: %v", who, err)
 	}
 	req.Header.Set("User-Agent", "ktriage/"+s.config.Version)
+	usesMetricsToken := s.usesMetricsToken(k, p, req.URL.Path)
+	var noToken *collectors.Gap // the request is sent anyway, to see whether the component answers
+	if usesMetricsToken {
+		var token string
+		if token, noToken = s.currentMetricsToken(ctx, a, k); noToken == nil {
+			req.Header.Set("Authorization", "Bearer "+token)
+		}
+	}
 	got, gap := s.exchange(ctx, who, addr, rt, req, a)
 	if gap != nil {
 		return nil, gap
 	}
 	reply, gap := judge(who, a.Verb, got)
-	if gap != nil {
-		return nil, s.refusedByPod(gap, p, req.URL.Path, rt.(*portTransport))
+	switch t := rt.(*portTransport); {
+	case gap == nil:
+		reply.From = a.way
+		return reply, nil
+	case gap.Reason != collectors.Unauthorized && gap.Reason != collectors.Forbidden:
+		return nil, gap
+	case usesMetricsToken && !t.showed.Load(): // a component prefers a client certificate to a token
+		return nil, refusedMetricsToken(gap, noToken, s.metricsAccount(k))
+	default:
+		return nil, s.refusedByPod(gap, p, req.URL.Path, t)
 	}
-	reply.From = a.way
-	return reply, nil
 }
 
 // refusedByPod adds to the gap what would make the component answer.
 func (s *Source) refusedByPod(gap *collectors.Gap, p podPort, path string, rt *portTransport) *collectors.Gap {
-	if gap.Reason != collectors.Unauthorized && gap.Reason != collectors.Forbidden {
-		return gap
-	}
 	switch {
 	case !p.tls:
 	case rt.showed.Load() || rt.sendsToken():
@@ -165,7 +176,10 @@ func (s *Source) refusedByPod(gap *collectors.Gap, p podPort, path string, rt *p
 	default:
 		gap.Reason = collectors.Unauthorized
 		gap.Detail += " (asked without credentials: its certificate cannot be verified, so no token was sent)"
-		gap.Remedy = "use a kubeconfig with a client certificate, as /etc/kubernetes/admin.conf of kubeadm has, or send the token all the same: --forward-token"
+		gap.Remedy = "use a kubeconfig with a client certificate, as /etc/kubernetes/admin.conf of kubeadm has"
+		if path == "/metrics" {
+			gap.Remedy += ", or name a ServiceAccount that may only read metrics: --metrics-service-account"
+		}
 	}
 	return gap
 }

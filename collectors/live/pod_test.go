@@ -79,8 +79,8 @@ func TestPodOnThisNodeIsAskedDirectly(t *testing.T) {
 		certShow int64
 	}{
 		{name: "a client certificate is shown, a token is not sent", change: withCert, path: "/metrics", certShow: 1},
-		{name: "a token is not sent", change: withToken, path: "/metrics", words: "--forward-token"},
-		{name: "nor is a password", change: withPassword, path: "/metrics", words: "--forward-token"},
+		{name: "a token is not sent", change: withToken, path: "/metrics", words: "--metrics-service-account"},
+		{name: "nor is a password", change: withPassword, path: "/metrics", words: "--metrics-service-account"},
 		{name: "nor is a password, whatever is said", change: withPassword, forward: true, path: "/metrics", words: "cannot get path"},
 		{name: "health needs no credentials", change: withToken, path: "/healthz"},
 		{name: "health needs no kubeconfig", none: true, path: "/healthz"},

@@ -18,9 +18,9 @@ import (
 //
 // Most components serve a certificate that they signed themselves, in memory.
 // It cannot be verified, so whoever answers gets to see at most a client
-// certificate, which is no secret. A bearer token goes only over a connection
-// on which the cluster's CA vouches for the other side, or anywhere if the
-// user said so.
+// certificate, which is no secret, and a token that can only read metrics. The
+// kubeconfig's token goes only over a connection on which the cluster's CA
+// vouches for the other side, or anywhere if the user said so.
 type portTransport struct {
 	open    http.RoundTripper // to whoever answers
 	vouched http.RoundTripper // with the token, to whom the CA vouches for; nil if there is none to send
@@ -114,7 +114,7 @@ func (s *Source) newPortTransport(p podPort, k *kube, dial dialFunc) (http.Round
 	if k == nil {
 		return t, nil
 	}
-	if s.config.ForwardToken {
+	if s.config.ForwardToken && s.config.MetricsAccount.Name == "" {
 		rt, err := k.tokenOver(plain)
 		t.open, t.forced = rt, true
 		return t, err

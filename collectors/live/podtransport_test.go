@@ -86,7 +86,7 @@ func TestTokenGoesToWhomTheCAVouchesForAndToNobodyElse(t *testing.T) {
 				case tt.sent && gap != nil, path == "/healthz" && gap != nil:
 					t.Errorf("request %d: %v", i, gap)
 				case !tt.sent && path == "/metrics":
-					wantGap(t, gap, collectors.Unauthorized, "no token was sent", "--forward-token")
+					wantGap(t, gap, collectors.Unauthorized, "no token was sent", "--metrics-service-account")
 				}
 			}
 			want := int64(0)

@@ -50,8 +50,7 @@ type pathAccess struct {
 // kube:/?verb=list&resource=pods&group=&subresource=&namespace=&name= or
 // kube:/?verb=get&path=/metrics. With as=USER, and in=GROUP for each of his
 // groups, it asks whether somebody else may, for which a right is needed. It is
-// the one request of ktriage's reading side that is a POST. The API server answers
-// it and keeps nothing of it: there is no such object to list afterwards.
+// a POST, but the API server keeps nothing of it: there is no such object to list afterwards.
 func (s *Source) review(ctx context.Context, a attempt, u *url.URL) (*collectors.Reply, *collectors.Gap) {
 	k, gap := s.kube()
 	if gap != nil {

@@ -23,6 +23,8 @@ type Source struct {
 	etcd       *members
 	execPods   execPods
 	kube       func() (*kube, *collectors.Gap) // reads the kubeconfig once
+
+	metricsToken metricsToken
 }
 
 // New makes a Source. It reads no file and dials nobody: the first request

@@ -5,6 +5,7 @@ package cli
 import (
 	"bytes"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/kustomize/api/krusty"
@@ -22,6 +24,8 @@ import (
 	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
+const metricsAccount = "ktriage-metrics"
+
 // A variant is what kustomize makes of one of deploy's folders.
 type variant struct {
 	jobs      []batchv1.CronJob
@@ -29,6 +33,7 @@ type variant struct {
 	rules     []rbacv1.PolicyRule
 	namespace corev1.Namespace
 	accounts  int
+	policies  []networkingv1.NetworkPolicy
 }
 
 func built(t *testing.T, name string) variant {
@@ -59,11 +64,22 @@ func built(t *testing.T, name string) variant {
 			v.serving = append(v.serving, d)
 		case "Service":
 			strict(&corev1.Service{})
+		case "NetworkPolicy":
+			var p networkingv1.NetworkPolicy
+			strict(&p)
+			v.policies = append(v.policies, p)
 		case "ClusterRole", "Role":
 			var role rbacv1.ClusterRole
 			strict(&role)
 			v.rules = append(v.rules, role.Rules...)
+			onlyMetrics := []rbacv1.PolicyRule{{NonResourceURLs: []string{"/metrics"}, Verbs: []string{"get"}}}
+			if role.Name == metricsAccount && !reflect.DeepEqual(role.Rules, onlyMetrics) {
+				t.Errorf("%s: the token that goes to unverified servers may %v", name, role.Rules)
+			}
 			for _, rule := range role.Rules {
+				if slices.Contains(rule.Resources, "serviceaccounts/token") && !slices.Equal(rule.ResourceNames, []string{metricsAccount}) {
+					t.Errorf("%s: %s may request the tokens of %q", name, role.Name, rule.ResourceNames)
+				}
 				if slices.Contains(rule.Resources, "pods/portforward") && role.Namespace != "kube-system" {
 					t.Errorf("%s: %s %s allows port-forwarding outside kube-system", name, role.Kind, role.Name)
 				}
@@ -72,7 +88,8 @@ func built(t *testing.T, name string) variant {
 			var b rbacv1.ClusterRoleBinding
 			strict(&b)
 			for _, s := range b.Subjects {
-				if s.Name != "ktriage" || s.Namespace != "ktriage" {
+				isMetrics := s.Name == metricsAccount && b.RoleRef.Name == metricsAccount
+				if (s.Name != "ktriage" && !isMetrics) || s.Namespace != "ktriage" {
 					t.Errorf("%s: rights for %s", name, s)
 				}
 			}
@@ -104,15 +121,15 @@ func TestWhatIsDeployed(t *testing.T) {
 		{"serve", "restricted", 0, false, []string{"create configmaps", "update configmaps"}},
 	} {
 		v := built(t, tc.name)
-		if len(v.jobs) != tc.jobs || (len(v.serving) == 1) != (tc.jobs == 0) || v.accounts != 1 || v.namespace.Labels["pod-security.kubernetes.io/enforce"] != tc.level {
+		if len(v.jobs) != tc.jobs || (len(v.serving) == 1) != (tc.jobs == 0) || v.accounts != 2 || len(v.policies) != len(v.serving) || v.namespace.Labels["pod-security.kubernetes.io/enforce"] != tc.level {
 			t.Errorf("%s: %d jobs, %d accounts, level %s", tc.name, len(v.jobs), v.accounts, v.namespace.Labels)
 		}
 		var writes []string
 		for _, r := range v.rules {
 			for _, verb := range r.Verbs {
 				for _, what := range slices.Concat(r.Resources, r.NonResourceURLs) {
-					// A port-forward and a review are created to read.
-					if verb != "get" && verb != "list" && what != "pods/portforward" && what != "subjectaccessreviews" {
+					// A port-forward, a review and a token are created to read.
+					if verb != "get" && verb != "list" && what != "pods/portforward" && what != "subjectaccessreviews" && what != "serviceaccounts/token" {
 						writes = append(writes, verb+" "+what)
 					}
 				}
@@ -179,6 +196,8 @@ func podOf(t *testing.T, name string, pod corev1.PodSpec, root bool) {
 		t.Errorf("%s runs as user %d", name, *ps.RunAsUser)
 	case len(pod.Containers) != 1 || pod.ServiceAccountName != "ktriage":
 		t.Errorf("%s is not one container of the account", name)
+	case slices.Contains(c.Args, "--forward-token") || !slices.Contains(c.Env, corev1.EnvVar{Name: "KTRIAGE_METRICS_SERVICE_ACCOUNT", Value: metricsAccount}):
+		t.Errorf("%s does not read metrics as %s: %q with %v", name, metricsAccount, c.Args, c.Env)
 	}
 	for _, m := range c.VolumeMounts {
 		if !m.ReadOnly && m.MountPath != "/var/lib/ktriage" {

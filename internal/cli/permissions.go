@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -35,13 +36,16 @@ fewer permissions ktriage still works, and names each one that it lacks. The
 roles are read-only unless flags add write permissions. --for refuses the
 user and the group of clients that are not logged in.
 
-Applying the output replaces the roles and bindings of the same name, and their
-earlier subject loses its access. Give each subject a --name of its own.
+With --for, the roles and bindings are named after the subject, so applying
+them does not affect anyone else's access.
+
+--metrics-service-account NAMESPACE/NAME adds that ServiceAccount, its
+permission to read /metrics, and the permission to request its tokens.
 
 --check verifies the current user's permissions with SelfSubjectAccessReviews.
 
 Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
-		Example: `  ktriage permissions --name ktriage-alice --for user:alice | kubectl apply -f -
+		Example: `  ktriage permissions --for user:alice | kubectl apply -f -
   ktriage permissions --only etcd,'webhook-*'
   ktriage permissions --check --as system:serviceaccount:ops:ktriage`,
 		Args: noArgs,
@@ -54,6 +58,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			if err != nil {
 				return err
 			}
+			name = cmp.Or(name, permissions.NameFor(who))
 			if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
 				return usererr.Usagef("--name %q: want lower-case letters, digits, dashes and dots", name)
 			}
@@ -63,6 +68,14 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			needs := slices.Concat(permissions.ForChecks(chosen, namespaces...), to.Needs(cures))
 			if eks {
 				needs = append(needs, permissions.EKS()...)
+			}
+			var metricsAccount string
+			if account := f.MetricsAccount; account.Name != "" {
+				if account.Namespace == "" {
+					return usererr.Usagef("--metrics-service-account %q: here it needs a namespace, as in ktriage/%s", account.Name, account.Name)
+				}
+				needs = append(needs, permissions.MetricsToken(account)...)
+				metricsAccount = "---\n" + permissions.MetricsAccountYAML("ktriage-metrics-"+account.Namespace+"."+account.Name, account)
 			}
 			if probe.On {
 				if err := probe.Validate(); err != nil {
@@ -77,7 +90,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 				if who != nil && principal.IsEverybody(who.Name) {
 					a.Note("warning: %q includes every user or every pod; these roles would let them all read pod specs and kube-system's logs", who.Name)
 				}
-				_, err := fmt.Fprint(a.Stdout, permissions.YAMLNamed(name, needs, who))
+				_, err := fmt.Fprint(a.Stdout, permissions.YAMLNamed(name, needs, who)+metricsAccount)
 				return err
 			case subject != "":
 				return usererr.Usagef("--check tests the kubeconfig's user; for another user, use --as instead of --for")
@@ -91,7 +104,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 	sel.add(cmd.Flags())
 	cmd.Flags().BoolVar(&check, "check", false, "verify which of the permissions you have")
 	cmd.Flags().StringVar(&subject, "for", "", "also bind the roles to `subject`: serviceaccount:NAMESPACE/NAME, user:NAME or group:NAME")
-	cmd.Flags().StringVar(&name, "name", permissions.Name, "`name` of the roles and their bindings")
+	cmd.Flags().StringVar(&name, "name", "", "`name` of the roles and their bindings (default ktriage, followed by the subject of --for)")
 	cmd.Flags().StringSliceVar(&namespaces, "webhook-namespaces", nil, "limit access to webhook and extension API server pods to these `namespaces`")
 	cmd.Flags().StringVar(&to.ConfigMap, "to-configmap", "", "add permissions for report --to-configmap `NAMESPACE/NAME`")
 	cmd.Flags().BoolVar(&to.Events, "events", false, "add permissions for the same flag of ktriage report")
@@ -124,5 +137,5 @@ func (a *app) checkPermissions(cmd *cobra.Command, f *sourceFlags, needs []permi
 	if missing == 0 {
 		return err
 	}
-	return usererr.Hint(err, "an administrator can grant them: ktriage permissions --name ktriage-NAME --for KIND:NAME | kubectl apply -f -")
+	return usererr.Hint(err, "an administrator can grant them: ktriage permissions --for KIND:NAME | kubectl apply -f -")
 }

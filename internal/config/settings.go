@@ -52,6 +52,7 @@ var settings = []known{
 	{flag: "distribution", kind: choice, choices: distro.Names()},
 	{flag: "node-name", other: "NODE_NAME"},
 	{flag: "forward-token", kind: yes},
+	{flag: "metrics-service-account"},
 	{flag: "logs", kind: yes},
 	{flag: "log-lines", kind: whole},
 	{flag: "log-since", kind: duration},

@@ -3,6 +3,8 @@ package run
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
 	"github.com/ktriage/ktriage/collectors/logs"
@@ -20,6 +22,8 @@ type Options struct {
 	HostRoot     string // where a remediation finds the node's files
 	ForwardToken bool
 	Distribution string // empty to recognise it
+
+	MetricsAccount types.NamespacedName // see live.Config
 
 	From         []string      // files to read instead of a cluster
 	At           string        // their time, in RFC 3339

@@ -113,6 +113,8 @@ func TestChart(t *testing.T) {
 		{"variant=serve,etcd.enabled=true", "Deployment ktriage ktriage", "host: 127.0.0.1", 2},
 		{"variant=serve,etcd.enabled=true,serve.exposeOnNode=true", "Deployment ktriage ktriage", "127.0.0.1", 0},
 		{"variant=serve,etcd.enabled=true,args={--listen=:9890}", "Deployment ktriage ktriage", "127.0.0.1", 0},
+		{"variant=serve,serve.allowFrom[0].ipBlock.cidr=192.0.2.0/24", "NetworkPolicy ktriage ktriage", "cidr: 192.0.2.0/24", 1},
+		{"variant=serve,serve.allowFrom=null", "NetworkPolicy ktriage ktriage", "- podSelector: {}", 1}, // as with --reuse-values
 		{"probe.enabled=true,probe.namespace=a", "CronJob ktriage ktriage", "--probe", 2},
 		{"probe.enabled=true,probe.namespace=a", "Role a ktriage-probe", "deployments", 1},
 		{"probe.namespace=a", "Role a ktriage-probe", "deployments", 0},

@@ -38,10 +38,12 @@ spec:
           containers:
           - name: ktriage
             image: ghcr.io/ktriage/ktriage:v0.1.0
-            args: [doctor, --fail-on=never, --forward-token]
+            args: [doctor, --fail-on=never]
             env:
             - name: KTRIAGE_STATE_CONFIGMAP
               value: ktriage-state
+            - name: KTRIAGE_METRICS_SERVICE_ACCOUNT
+              value: ktriage-metrics
             resources:
               requests: {cpu: 50m, memory: 128Mi}
               limits: {memory: 512Mi}

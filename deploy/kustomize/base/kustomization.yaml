@@ -6,4 +6,7 @@ resources:
 - namespace.yaml
 - rbac.yaml
 - rbac-state.yaml
+- rbac-metrics.yaml
 - cronjob.yaml
+configurations:
+- names.yaml

@@ -63,7 +63,6 @@ spec:
             - --min-interval=20h
             - --window=01:00-05:00
             - --state-dir=/var/lib/ktriage
-            - --forward-token
             - --etcd-cacert=/etc/kubernetes/pki/etcd/ca.crt
             - --etcd-cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt
             - --etcd-key=/etc/kubernetes/pki/etcd/healthcheck-client.key
@@ -72,6 +71,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: KTRIAGE_METRICS_SERVICE_ACCOUNT
+              value: ktriage-metrics
             resources:
               requests: {cpu: 50m, memory: 128Mi}
               limits: {memory: 512Mi}

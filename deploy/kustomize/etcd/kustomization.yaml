@@ -21,7 +21,6 @@ patches:
       - report
       - --to-configmap=ktriage/report
       - --events
-      - --forward-token
       - --etcd-cacert=/etc/kubernetes/pki/etcd/ca.crt
       - --etcd-cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt
       - --etcd-key=/etc/kubernetes/pki/etcd/healthcheck-client.key

@@ -10,9 +10,9 @@ patches:
   patch: |
     - op: replace
       path: /spec/jobTemplate/spec/template/spec/containers/0/args
-      value: [report, --to-configmap=ktriage/report, --events, --forward-token]
+      value: [report, --to-configmap=ktriage/report, --events]
     - op: remove
-      path: /spec/jobTemplate/spec/template/spec/containers/0/env
+      path: /spec/jobTemplate/spec/template/spec/containers/0/env/0 # KTRIAGE_STATE_CONFIGMAP
 # The state is in the report, so base's ConfigMap is not needed.
 - target: {name: ktriage-state}
   patch: |

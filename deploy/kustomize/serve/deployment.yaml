@@ -34,10 +34,12 @@ spec:
       containers:
       - name: ktriage
         image: ghcr.io/ktriage/ktriage:v0.1.0
-        args: [serve, "--listen=:9890", --interval=5m, --forward-token]
+        args: [serve, "--listen=:9890", --interval=5m]
         env:
         - name: KTRIAGE_STATE_CONFIGMAP
           value: ktriage-state
+        - name: KTRIAGE_METRICS_SERVICE_ACCOUNT
+          value: ktriage-metrics
         ports:
         - name: http
           containerPort: 9890

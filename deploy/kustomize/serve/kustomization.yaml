@@ -5,6 +5,7 @@ kind: Kustomization
 resources:
 - ../base
 - deployment.yaml
+- networkpolicy.yaml
 patches:
 - patch: |
     $patch: delete

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/run/delivery"
@@ -67,7 +69,16 @@ func deployRoles() map[string][]byte {
 		out["../deploy/helm/ktriage/templates/"+r.chart] = []byte(text)
 	}
 	out["../deploy/helm/ktriage/templates/rbac-webhooks.yaml"] = []byte(webhookRoles(note))
+	out["../deploy/kustomize/base/rbac-metrics.yaml"] = []byte(note + metricsRoles(deployed))
+	out["../deploy/helm/ktriage/templates/rbac-metrics.yaml"] = []byte("{{- $name := include \"ktriage.name\" . }}\n" + note + metricsRoles(charted))
 	return out
+}
+
+// metricsRoles are the ServiceAccount that reads metrics, and the permission of ktriage's own to request its tokens.
+func metricsRoles(own permissions.Subject) string {
+	account := types.NamespacedName{Namespace: own.Namespace, Name: own.Name + "-metrics"}
+	return permissions.YAMLNamed(account.Name+"-token", permissions.MetricsToken(account), &own) +
+		"---\n" + permissions.MetricsAccountYAML(account.Name, account)
 }
 
 // optionalInKubeSystem makes the objects in kube-system depend on the chart's value kubeSystemRoles.

@@ -125,7 +125,6 @@ containers:
   - --etcd-cert={{ $v.etcd.path }}/{{ $v.etcd.cert }}
   - --etcd-key={{ $v.etcd.path }}/{{ $v.etcd.key }}
   {{- end }}
-  {{- if or .etcd $v.env $v.config $keepsState }}
   env:
   {{- if $keepsState }}
   - name: KTRIAGE_STATE_CONFIGMAP
@@ -137,13 +136,14 @@ containers:
       fieldRef:
         fieldPath: spec.nodeName
   {{- end }}
+  - name: KTRIAGE_METRICS_SERVICE_ACCOUNT
+    value: {{ include "ktriage.name" .root }}-metrics
   {{- if $v.config }}
   - name: KTRIAGE_CONFIG
     value: /etc/ktriage/ktriage.yaml
   {{- end }}
   {{- with $v.env }}
   {{- toYaml . | nindent 2 }}
-  {{- end }}
   {{- end }}
   {{- if .serve }}
   ports:

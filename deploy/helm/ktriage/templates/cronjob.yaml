@@ -45,5 +45,5 @@ spec:
           {{- end }}
         spec:
           restartPolicy: Never
-          {{- include "ktriage.pod" (dict "root" . "args" (concat $args (list "--forward-token") .Values.args) "etcd" .Values.etcd.enabled) | nindent 10 }}
+          {{- include "ktriage.pod" (dict "root" . "args" (concat $args .Values.args) "etcd" .Values.etcd.enabled) | nindent 10 }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- with .Values.defrag }}
 {{- if .enabled }}
-{{- $args := list "fix" "etcd-defrag" "--yes" (printf "--max-stall=%s" .maxStall) (printf "--min-interval=%s" .minInterval) (printf "--window=%s" .window) "--state-dir=/var/lib/ktriage" "--forward-token" }}
+{{- $args := list "fix" "etcd-defrag" "--yes" (printf "--max-stall=%s" .maxStall) (printf "--min-interval=%s" .minInterval) (printf "--window=%s" .window) "--state-dir=/var/lib/ktriage" }}
 {{- if .allowSingleMember }}{{ $args = append $args "--allow-single-member" }}{{ end }}
 apiVersion: batch/v1
 kind: CronJob

@@ -1,5 +1,5 @@
 {{- if eq .Values.variant "serve" }}
-{{- $args := list "serve" (printf "--listen=%s:9890" (include "ktriage.listenHost" .)) (printf "--interval=%s" .Values.serve.interval) "--forward-token" }}
+{{- $args := list "serve" (printf "--listen=%s:9890" (include "ktriage.listenHost" .)) (printf "--interval=%s" .Values.serve.interval) }}
 {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
 {{- with .Values.config }}{{ $_ := set $annotations "checksum/config" (toYaml . | sha256sum) }}{{ end }}
 apiVersion: apps/v1
@@ -46,4 +46,27 @@ spec:
   - name: http
     port: {{ .Values.serve.port }}
     targetPort: http
+{{- if not .Values.etcd.enabled }}
+---
+# The report has no authentication. The kubelet's probes and kubectl port-forward need no rule.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "ktriage.name" . }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "ktriage.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: ktriage
+      app.kubernetes.io/instance: {{ .Release.Name }}
+      app.kubernetes.io/component: serve
+  policyTypes: [Ingress]
+  ingress:
+  - from:
+    - podSelector: {}
+    {{- with .Values.serve.allowFrom }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}
 {{- end }}
