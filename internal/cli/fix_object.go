@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -20,9 +21,10 @@ func (a *app) fixObject() *cobra.Command {
 		Short: "Edit or delete an API object, verify, and restore it on failure",
 		Long: `Show the diff of a server-side dry run, ask, and apply it unless the object has
 changed. The changed fields are restored if the change does not hold, a rollout
-fails, or something that worked stops working, unless data may have been
-migrated. The preview says if an undo restores only the text. --delete takes
-only configuration that has no dependents.
+fails, or something that worked stops working. A new image that has started is
+not rolled back without a question, because it may have migrated a database.
+The preview says if an undo restores only the text. --delete takes only
+configuration that has no dependents.
 
 ` + editExitCodes,
 		Example: `  ktriage fix object deployment/web -n shop --set spec.replicas=0
@@ -96,7 +98,22 @@ func (a *app) editObjects(ctx context.Context, f *editFlags, plan func(*objected
 	if err != nil {
 		return edited(err)
 	}
+	if err := a.acceptRisk(ctx, f, e.Risk); err != nil {
+		return edited(err)
+	}
 	r := a.runner(f, c.Journal)
 	_, r.UndoFlags, _ = strings.Cut(a.Connection.Command("ktriage fix undo"), "fix undo")
 	return edited(r.Run(ctx, e.Entry, e))
+}
+
+// acceptRisk makes sure that a person decides on the risk of a rollback. A single edit asks after its preview, which names it.
+func (a *app) acceptRisk(ctx context.Context, f *editFlags, risk string) error {
+	if risk == "" || f.dryRun {
+		return nil
+	}
+	if f.yes || (a.isStep() && !a.Decide(ctx, risk+"; roll back all the same?")) {
+		return usererr.Hint(errors.New("it was not rolled back: "+risk),
+			"read the log of its pods; if the older image can use the data, run the command on a terminal and without --yes")
+	}
+	return nil
 }

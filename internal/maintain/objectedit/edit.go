@@ -29,6 +29,8 @@ type Edit struct {
 	*Cluster
 	Entry *journal.Entry
 	record
+	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
+	Risk string
 
 	caution   string   // for the preview
 	doubt     string   // why the edit cannot count as verified
@@ -232,6 +234,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	p.Notes = append(p.Notes, notes...)
 	if e.caution != "" {
 		p.Notes = append(p.Notes, e.caution)
+	}
+	if e.Risk != "" {
+		p.Notes = append(p.Notes, "WARNING: "+e.Risk)
 	}
 	if d == txn.Forward {
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)

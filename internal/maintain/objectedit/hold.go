@@ -27,7 +27,7 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	if x.Released {
 		return errFinalized
 	}
-	if wasKilled := e.earlierPods == nil; wasKilled && d == txn.Back && x.changesProgramOnData(txn.Forward) {
+	if wasKilled := e.earlierPods == nil; wasKilled && d == txn.Back && x.mayMigrate(txn.Forward) {
 		return errors.New("a pod may have migrated its data since the change; read its log first")
 	}
 	if d == txn.Back && x.Before == nil && e.network != nil {
@@ -42,7 +42,7 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 	}
 	switch starting, err := e.watchData(ctx); {
 	case e.ranOnData != "":
-		return fmt.Errorf("pod %s has run on a persistent volume since the change, and may have migrated its data or still be doing so; read its log first", e.ranOnData)
+		return fmt.Errorf("pod %s has run since the change, and may have migrated its volume or its database, or still be doing so; read its log first", e.ranOnData)
 	case starting != "":
 		return fmt.Errorf("pod %s is bound to a node, and may have started to migrate its data before its status shows that; read its events and log first", starting)
 	case err != nil:
@@ -54,7 +54,7 @@ func (e *Edit) Hold(ctx context.Context, d txn.Direction) error {
 // migrationNote warns of a migration in the preview. It is empty if the edit cannot start one that ktriage knows of.
 func (x *object) migrationNote(d txn.Direction) string {
 	switch {
-	case !x.changesProgramOnData(txn.Forward) && x.versionField() == "":
+	case !x.mayMigrate(txn.Forward) && x.versionField() == "":
 		return ""
 	case d == txn.Back:
 		return "data may have been migrated since the edit: the undo stops a migration that still runs, and the previous version may not read the data"
@@ -75,6 +75,11 @@ func (x *object) versionField() string {
 		}
 	}
 	return ""
+}
+
+// mayMigrate reports whether a write may make a workload's pods migrate data. An undo only brings older images back.
+func (x *object) mayMigrate(d txn.Direction) bool {
+	return x.changesProgramOnData(d) || (d == txn.Forward && upgradeBetween(x.Before, x.After).exists())
 }
 
 // changesProgramOnData reports whether a write may change what a workload's pods do to a persistent volume.
@@ -133,7 +138,7 @@ func isNodePath(hostPath string) bool {
 
 // rememberPods records which pods exist before a write that may start a migration.
 func (e *Edit) rememberPods(ctx context.Context, d txn.Direction) {
-	if x := e.Objects[0]; x.changesProgramOnData(d) {
+	if x := e.Objects[0]; x.mayMigrate(d) {
 		e.earlierPods = map[types.UID]bool{}
 		// After an error, earlier pods count as new ones, which can only prevent a rollback.
 		_ = e.eachPod(ctx, workloadOf(x.Before), func(p *corev1.Pod) { e.earlierPods[p.UID] = true })
@@ -143,25 +148,52 @@ func (e *Edit) rememberPods(ctx context.Context, d txn.Direction) {
 // cannotStart has the reasons of a container that waits for a usable image or configuration.
 var cannotStart = []string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "ImageInspectError", "CreateContainerConfigError"}
 
+// A start is how far some containers of a pod have got.
+type start int
+
+const (
+	notStarted start = iota
+	// mayStart is for a pod that has a node and shows no reason not to start. Its status lags behind its containers.
+	mayStart
+	started
+)
+
+func startOf(p *corev1.Pod, counts func(container string) bool) start {
+	isBlocked := func(c corev1.ContainerStatus) bool {
+		return c.State.Waiting != nil && slices.Contains(cannotStart, c.State.Waiting.Reason)
+	}
+	hasRun := func(c corev1.ContainerStatus) bool {
+		return c.State.Running != nil || c.State.Terminated != nil || c.LastTerminationState.Terminated != nil || c.RestartCount > 0
+	}
+	containers := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
+	containers = slices.DeleteFunc(containers, func(c corev1.ContainerStatus) bool { return !counts(c.Name) })
+	switch {
+	case slices.ContainsFunc(containers, hasRun), p.Status.Phase == corev1.PodRunning:
+		return started
+	case p.Spec.NodeName == "", slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, containers), isBlocked):
+		return notStarted
+	}
+	return mayStart
+}
+
 // watchData records a pod that has started a container since such a write. It may be gone by the time of a rollback.
-// A pod's status lags behind its containers, so it also returns a new pod that has a node and shows no reason not to start.
+// It also returns a new pod that may be starting.
 func (e *Edit) watchData(ctx context.Context) (starting string, err error) {
 	if e.earlierPods == nil || e.ranOnData != "" {
 		return "", nil
 	}
-	err = e.eachPod(ctx, workloadOf(e.Objects[0].Before), func(p *corev1.Pod) {
-		containers := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
-		hasRun := slices.ContainsFunc(containers, func(c corev1.ContainerStatus) bool {
-			return c.State.Running != nil || c.State.Terminated != nil || c.LastTerminationState.Terminated != nil || c.RestartCount > 0
-		})
-		isBlocked := slices.ContainsFunc(containers, func(c corev1.ContainerStatus) bool {
-			return c.State.Waiting != nil && slices.Contains(cannotStart, c.State.Waiting.Reason)
-		})
-		switch {
-		case e.earlierPods[p.UID]:
-		case hasRun || p.Status.Phase == corev1.PodRunning:
+	x := e.Objects[0]
+	u := upgradeBetween(x.Before, x.After)
+	isOnlyUpgrade := u.exists() && !x.changesProgramOnData(txn.Forward)
+	counts := func(container string) bool { return !isOnlyUpgrade || u.changes(container) }
+	err = e.eachPod(ctx, workloadOf(x.Before), func(p *corev1.Pod) {
+		if e.earlierPods[p.UID] || (isOnlyUpgrade && u.precedes(p)) {
+			return
+		}
+		switch startOf(p, counts) {
+		case started:
 			e.ranOnData = p.Name
-		case p.Spec.NodeName != "" && !isBlocked:
+		case mayStart:
 			starting = p.Name
 		}
 	})

@@ -102,14 +102,18 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", label, err)
 	}
-	if restarted == "" {
-		return c.newEdit(label, note, x), nil
+	e := c.newEdit(label, note, x)
+	if slices.ContainsFunc(changes, func(ch edit.Change) bool { return ch.Op == edit.RollBack || ch.Op == edit.RestoreTemplate }) {
+		e.Risk = c.rollbackRisk(ctx, now, x.After)
 	}
-	restart, err := c.planRestart(ctx, o.Namespace, restarted)
-	if err != nil {
-		return nil, fmt.Errorf("restart %s: %w", restarted, err)
+	if restarted != "" {
+		restart, err := c.planRestart(ctx, o.Namespace, restarted)
+		if err != nil {
+			return nil, fmt.Errorf("restart %s: %w", restarted, err)
+		}
+		e.Objects = append(e.Objects, restart)
 	}
-	return c.newEdit(label, note, x, restart), nil
+	return e, nil
 }
 
 func checkNames(names ...string) error {

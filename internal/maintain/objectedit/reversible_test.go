@@ -55,18 +55,22 @@ func TestAnUndoThatTheServerRejectsIsReported(t *testing.T) {
 func TestWhatMayHaveMigratedDataIsNotRolledBack(t *testing.T) {
 	const (
 		image, claim      = "set spec.template.spec.containers[0].image=db:9", "persistentVolumeClaim: {claimName: data}"
+		arguments         = "set spec.template.spec.containers[0].args=[upgrade]"
 		running           = "containerStatuses: [{state: {running: {}}}]"
 		held, wasRestored = "NOT restored: pod new has run", "the previous content was restored"
 	)
 	for _, tt := range []struct{ name, volume, change, status, want string }{
 		{"a new image is starting", claim, image, running, held},
 		{"an init container has crashed", claim, image, "initContainerStatuses: [{restartCount: 1}]", held},
-		{"new arguments on a host path", "hostPath: {path: /srv/db}", "set spec.template.spec.containers[0].args=[upgrade]", running, held},
+		{"new arguments on a host path", "hostPath: {path: /srv/db}", arguments, running, held},
 		{"the image was never pulled", claim, image, "containerStatuses: [{state: {waiting: {reason: ErrImagePull}}}]", wasRestored},
 		{"the status lags", claim, image, "phase: Pending", "NOT restored: pod new is bound to a node"},
 		{"a Secret is missing", claim, image, "containerStatuses: [{state: {waiting: {reason: CreateContainerConfigError}}}]", wasRestored},
-		{"a network plugin", "hostPath: {path: /opt/cni/bin}", image, running, wasRestored},
-		{"the data ends with the pod", "emptyDir: {}", image, running, wasRestored},
+		{"a directory of the node", "hostPath: {path: /opt/cni/bin}", arguments, running, wasRestored},
+		{"the data ends with the pod", "emptyDir: {}", arguments, running, wasRestored},
+		{"a new image may use an external database", "emptyDir: {}", image, running, held},
+		{"only an unchanged sidecar has started", "emptyDir: {}", image,
+			"containerStatuses: [{name: sidecar, state: {running: {}}}, {state: {waiting: {reason: ErrImagePull}}}]", wasRestored},
 		{"the program is the same", claim, "set spec.template.spec.containers[0].resources.limits.memory=1Mi", running, wasRestored},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
