@@ -48,8 +48,8 @@ other objects. The deletion cannot be undone.
 
 Jobs need --prefix or --cronjob. Of those with like names, the newest three
 stay. So do those that Helm, a GitOps tool or an operator manages, because they
-would run again. A report is deleted only if it has an owner reference. Objects
-with a finalizer stay.
+would run again, and those that own a PersistentVolumeClaim. A report is deleted
+only if it has an owner reference. Objects with a finalizer stay.
 
 It works during etcd's NOSPACE alarm. Without --timeout, it stops after 30
 minutes.

@@ -45,7 +45,7 @@ func (a api) adoption(ctx context.Context, now, next document) (loss string, err
 	for _, kind := range kinds {
 		controllers, failed := listAll[document](ctx, a, root(kind.GroupVersion())+"/namespaces/"+m.GetNamespace()+"/"+strings.ToLower(kind.Kind)+"s")
 		if failed != nil {
-			err = fmt.Errorf("list %ss: %w", kind.Kind, failed)
+			err = needing(fmt.Errorf("list %ss: %w", kind.Kind, failed), "list on "+kind.Kind+"s in namespace "+m.GetNamespace())
 		}
 		for _, c := range controllers {
 			meta(c).SetGroupVersionKind(kind)

@@ -51,8 +51,8 @@ func (c *Cluster) PlanCABundle(ctx context.Context, b *edit.CABundle) (*Edit, er
 		return nil, fmt.Errorf("look for the CA in the Secrets of namespace %s: %w", b.Namespace, err)
 	}
 	stored := storedCertificates(secrets)
-	backends, _ := webhooks.Backends.One(snapshot) // staleBundles has used it
-	deployments := c.deploymentsBehind(ctx, b.Namespace, backends[id].Selects)
+	backends, _ := webhooks.Backends.One(snapshot)                                       // staleBundles has used it
+	deployments, unlisted := c.deploymentsBehind(ctx, b.Namespace, backends[id].Selects) // only a restart needs them
 	if name := outdatedBackend(deployments, stale, stored); name != "" {
 		e, err := c.PlanRollout(ctx, &edit.Rollout{Resource: "deployment", Namespace: b.Namespace, Name: name})
 		if err == nil {
@@ -62,6 +62,9 @@ func (c *Cluster) PlanCABundle(ctx context.Context, b *edit.CABundle) (*Edit, er
 	}
 	hasExpired := func(c *x509.Certificate) bool { return time.Now().After(c.NotAfter) }
 	if b.Renew && slices.ContainsFunc(stale[0].served, hasExpired) {
+		if unlisted != nil {
+			return nil, needing(fmt.Errorf("find the Deployment behind Service %s: %w", id, unlisted), "list on Deployments in namespace "+b.Namespace)
+		}
 		return c.planRenewal(ctx, stale, deployments, secrets)
 	}
 	edits, notes, err := addIssuers(stale, stored, time.Now())
@@ -175,11 +178,11 @@ func storedCertificates(secrets []corev1.Secret) (stored []storedChain) {
 }
 
 // deploymentsBehind returns the Deployments whose ready pods a Service selects.
-func (a api) deploymentsBehind(ctx context.Context, namespace string, selector labels.Set) []appsv1.Deployment {
-	deployments, _ := listAll[appsv1.Deployment](ctx, a, "/apis/apps/v1/namespaces/"+namespace+"/deployments") // without them, nothing is restarted
+func (a api) deploymentsBehind(ctx context.Context, namespace string, selector labels.Set) ([]appsv1.Deployment, error) {
+	deployments, err := listAll[appsv1.Deployment](ctx, a, "/apis/apps/v1/namespaces/"+namespace+"/deployments")
 	return slices.DeleteFunc(deployments, func(d appsv1.Deployment) bool {
 		return len(selector) == 0 || !selector.AsSelector().Matches(labels.Set(d.Spec.Template.Labels)) || d.Status.ReadyReplicas == 0
-	})
+	}), err
 }
 
 // outdatedBackend returns a Deployment that mounts a certificate which all the caBundles accept, or "".

@@ -66,7 +66,9 @@ func TestABackendThatHasNotLoadedItsCertificateIsFound(t *testing.T) {
 	stale := []bundleField{{Caller: webhooks.Caller{Service: service, Bundle: certificates.ReadBundle([]byte(trusted.Cert))}}}
 	for want, issuer := range map[string]pkitest.Pair{"guard": trusted, "": other} {
 		stored := []storedChain{{"tls", chainOf(t, issuer.Issue(leaf))}}
-		if got := outdatedBackend(s.cluster.deploymentsBehind(t.Context(), "shop", labels.Set{"app": "guard"}), stale, stored); got != want {
+		backends, err := s.cluster.deploymentsBehind(t.Context(), "shop", labels.Set{"app": "guard"})
+		s.want(err, "")
+		if got := outdatedBackend(backends, stale, stored); got != want {
 			t.Errorf("got Deployment %q, want %q", got, want)
 		}
 	}

@@ -4,15 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 	"sync"
 
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
 // configuration reports whether a copy of an object of the resource is as good as the original. Any other may hold
@@ -48,8 +53,8 @@ func destroysData(now, next document) error {
 	return nil
 }
 
-// checkDeletion refuses what creating the object again would not undo. The note says where it could not look.
-func (a api) checkDeletion(ctx context.Context, r resource, d document) (note string, err error) {
+// checkDeletion refuses what creating the object again would not undo. The note says which extension APIs are down.
+func (a api) checkDeletion(ctx context.Context, r resource, d document) (note string, _ error) {
 	m := meta(d)
 	switch {
 	case !configuration(r):
@@ -57,45 +62,90 @@ func (a api) checkDeletion(ctx context.Context, r resource, d document) (note st
 	case len(m.GetFinalizers()) > 0:
 		return "", fmt.Errorf("it has finalizers (%s), whose cleanup cannot be undone", checks.List(m.GetFinalizers(), 3))
 	}
+	s, err := a.findDependents(ctx, r, m)
+	if servesAsOwner(r) {
+		s.unread, s.down = slices.Concat(s.unread, s.down), nil
+	}
+	const orphan = "kubectl delete --cascade=orphan deletes it and keeps what it owns"
+	switch {
+	case len(s.dependents) > 0:
+		return "", fmt.Errorf("it owns %s, which the garbage collector would delete", checks.List(s.dependents, 3))
+	case err != nil:
+		return "", err
+	case len(s.forbidden) > 0:
+		return "", usererr.Hint(fmt.Errorf("cannot tell what the garbage collector would delete with it: you may not list %s", checks.List(s.forbidden, 3)),
+			"to check that, ktriage needs list on all resources"+phrase.Prefixed(" in namespace ", m.GetNamespace())+"; "+orphan)
+	case len(s.unread) > 0:
+		return "", usererr.Hint(fmt.Errorf("cannot tell what the garbage collector would delete with it: listing %s fails", checks.List(s.unread, 3)), orphan)
+	case len(s.down) > 0:
+		note = "no dependents were looked for in " + checks.List(s.down, 3) + ", whose API is down"
+	}
+	return note, nil
+}
+
+// servesAsOwner reports whether installers and operators make objects of a resource the owners of others. The remaining
+// configuration is only read by the control plane, and deleting it is what ends an outage of an uninstalled extension API.
+func servesAsOwner(r resource) bool {
+	return r.String() == "configmaps" || r.version.Group == rbacv1.GroupName
+}
+
+// A search has the objects that an object owns, and the resources or API versions that could not be listed.
+type search struct {
+	dependents        []string
+	forbidden, unread []string
+	down              []string // of aggregated APIs, and custom resources whose conversion fails
+}
+
+func (a api) findDependents(ctx context.Context, r resource, owner metav1.Object) (s search, _ error) {
 	var (
-		dependents, unseen []string
-		mu                 sync.Mutex
-		wg                 sync.WaitGroup
-		slots, seen        = make(chan struct{}, 4), map[string]bool{"events": true, "events.events.k8s.io": true}
+		mu          sync.Mutex
+		wg          sync.WaitGroup
+		slots, seen = make(chan struct{}, 4), map[string]bool{"events": true, "events.events.k8s.io": true}
 	)
-	failed, err := a.discover(ctx, func(schema.GroupVersion) bool { return true }, func(other resource) bool {
+	addFailure := func(name, group string, err error) {
+		isBuiltIn := !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
+		switch {
+		case writer.IsForbidden(err):
+			s.forbidden = append(s.forbidden, name)
+		case isBuiltIn:
+			s.unread = append(s.unread, name)
+		default:
+			s.down = append(s.down, name)
+		}
+	}
+	storesObjects := func(v schema.GroupVersion) bool { return !strings.HasSuffix(v.Group, "metrics.k8s.io") }
+	failed, err := a.discover(ctx, storesObjects, func(other resource) bool {
 		if seen[other.String()] || r.Namespaced && !other.Namespaced || !slices.Contains(other.Verbs, "delete") || !slices.Contains(other.Verbs, "list") {
 			return true
 		}
 		seen[other.String()] = true
 		slots <- struct{}{}
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, glance)
-			defer cancel()
-			var list metav1.PartialObjectMetadataList // one page: the API server may be sick
-			err := a.kube.Request(ctx, http.MethodGet, other.path(m.GetNamespace())+"?limit=500", "", asJSON+";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1", nil, &list)
+			var dependents []string
+			err := listPages(ctx, a, other.path(owner.GetNamespace()), url.Values{"limit": {"500"}}, asMetadataList, func(o metav1.PartialObjectMetadata) {
+				if slices.ContainsFunc(o.OwnerReferences, func(ref metav1.OwnerReference) bool { return ref.UID == owner.GetUID() }) {
+					dependents = append(dependents, other.Kind+" "+o.Name)
+				}
+			})
 			<-slots
 			mu.Lock()
 			defer mu.Unlock()
-			if err != nil || list.Continue != "" {
-				unseen = append(unseen, other.String())
-			}
-			for _, o := range list.Items {
-				if slices.ContainsFunc(o.OwnerReferences, func(ref metav1.OwnerReference) bool { return ref.UID == m.GetUID() }) {
-					dependents = append(dependents, other.Kind+" "+o.Name)
-				}
+			if s.dependents = append(s.dependents, dependents...); err != nil {
+				addFailure(other.String(), other.version.Group, err)
 			}
 		})
 		return true
 	})
 	wg.Wait()
-	slices.Sort(dependents)
-	slices.Sort(unseen)
-	switch unseen = append(unseen, failed...); {
-	case len(dependents) > 0:
-		return "", fmt.Errorf("it owns %s, which the garbage collector would delete", checks.List(dependents, 3))
-	case len(unseen) > 0:
-		note = "not all " + checks.List(unseen, 3) + " could be listed: any that it owns are deleted too, and that cannot be undone"
+	for _, version := range failed {
+		if version == "v1" {
+			s.unread = append(s.unread, version)
+		} else { // the API server answers for its own groups from memory
+			s.down = append(s.down, version)
+		}
 	}
-	return note, err
+	for _, names := range [][]string{s.dependents, s.forbidden, s.unread, s.down} {
+		slices.Sort(names)
+	}
+	return s, err
 }

@@ -51,6 +51,8 @@
 // workload the pod template of an earlier revision, and change single settings of a file in a ConfigMap. It can also restart
 // the workload that reads the object. An undo restarts that workload again.
 //
+// A template with older images has a [Edit.Risk], unless the rollout of the newer ones is incomplete and none has started.
+//
 // # Edits of several objects
 //
 // ktriage fix rbac-defaults, nodes and ca-bundle write several objects in one transaction, which one undo takes back.
@@ -74,8 +76,10 @@
 //
 // A failed edit is not rolled back, and stays unfinished, in these cases:
 //
+//   - A container has run with a new image, which may have migrated a database anywhere. The exceptions are kube-proxy,
+//     CoreDNS, NodeLocal DNSCache, metrics-server and network plugins.
 //   - A pod has run on a writable persistent volume with a template that changed in other fields than those above, such as
-//     its image.
+//     its arguments.
 //   - A pod has run on such a volume after an edit that can start a staged template, such as unpausing or scaling up from
 //     0.
 //   - An image or version has changed in the spec of another kind, such as a database operator's resource.
@@ -93,7 +97,8 @@
 //   - An object that changed, other than in its status, while the user was asked to confirm.
 //   - The deletion of an object that a saved copy cannot recreate. Only admission, APF and RBAC objects, APIServices,
 //     ConfigMaps, quotas, LimitRanges, NetworkPolicies, PDBs, HPAs and PriorityClasses are deleted, and only without
-//     finalizers or dependents. The first 500 objects of each resource are searched for dependents.
+//     finalizers or dependents. Every resource must be listable. An extension API may be down, unless the object is a
+//     ConfigMap or an RBAC object.
 //   - The creation of anything but such configuration, a ServiceAccount or a Service of type ClusterIP.
 //   - A revert that data may depend on, or that holds a redacted value.
 //   - The deletion of a ConfigMap that kube-proxy, DNS or a network plugin needs to start.
@@ -101,9 +106,10 @@
 //   - An edit that deletes a StatefulSet's claims, unbinds or reclaims a PersistentVolume, or releases a Service's load
 //     balancer or cluster IP.
 //   - A new NoExecute or out-of-service taint, making an object immutable, and a running Pod's activeDeadlineSeconds.
-//   - Pods that fit only by preempting a pod that has no controller, or has an emptyDir or ephemeral volume. For an undo,
-//     or if nodes and pods cannot be listed, the preview only warns.
+//   - Pods that fit only by preempting a pod that has no controller, or has an emptyDir or ephemeral volume. Pods with
+//     a raised priority are also refused if nodes and pods cannot be listed. For an undo, the preview only warns.
 //   - Labels or a selector that make a controller adopt a Pod or ReplicaSet, because it would delete the surplus pods.
+//     They are also refused if the controllers cannot be listed.
 //   - Any edit but an undo, while the ConfigMap kube-system/ktriage-halt exists.
 //
 // # What rbac-defaults leaves out

@@ -48,7 +48,8 @@ func hasEnded(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded
 }
 
-// guardPods refuses an edit that can delete pods other than a workload's own. For an undo it warns, as it does where it cannot look.
+// guardPods refuses an edit that can delete pods other than a workload's own, or whose effect on them cannot be seen.
+// For an undo it warns, because that only brings back what the cluster had.
 func (a api) guardPods(ctx context.Context, now, next document, d txn.Direction) (notes []string, _ error) {
 	if now == nil || next == nil {
 		return nil, nil
@@ -57,6 +58,8 @@ func (a api) guardPods(ctx context.Context, now, next document, d txn.Direction)
 		switch loss, err := guard(ctx, now, next); {
 		case loss != "" && d == txn.Forward:
 			return nil, fmt.Errorf("this edit %s; that cannot be undone, so use kubectl if it is intended", loss)
+		case err != nil && d == txn.Forward:
+			return nil, fmt.Errorf("cannot tell whether this edit makes Kubernetes delete other pods: %w", err)
 		case loss != "":
 			notes = append(notes, "the undo "+loss)
 		case err != nil:

@@ -43,7 +43,7 @@ func TestPreemptionOfAnIrreplaceablePodIsRefused(t *testing.T) {
 			s.want(s.fix("deploy/web", tt.change), tt.want)
 			if tt.want == refused {
 				s.deny = func(r *http.Request) int { return map[string]int{"/api/v1/pods": http.StatusForbidden}[r.URL.Path] }
-				s.want(s.fix("deploy/web", tt.change), "", "could not check whether this makes Kubernetes delete other pods")
+				s.wantAccess(s.fix("deploy/web", tt.change), "list on Nodes, and on the pods of all namespaces")
 			}
 		})
 	}

@@ -17,6 +17,8 @@ import (
 	"github.com/ktriage/ktriage/internal/fit"
 )
 
+const preemptionAccess = "list on Nodes, and on the pods of all namespaces"
+
 // preemption says which irreplaceable pods the new pods of a changed workload could preempt, or returns "".
 func (a api) preemption(ctx context.Context, now, next document) (string, error) {
 	old, w := podOwnerOf(now), podOwnerOf(next)
@@ -30,17 +32,17 @@ func (a api) preemption(ctx context.Context, now, next document) (string, error)
 	if !replaces && w.desired() <= old.desired() {
 		return "", nil
 	}
-	pod, mayPreempt, err := a.admit(ctx, w.pod())
+	pod, mayPreempt, err := a.admit(ctx, w)
 	if !mayPreempt {
 		return "", err
 	}
 	nodes, err := listAll[*corev1.Node](ctx, a, "/api/v1/nodes")
 	if err != nil {
-		return "", fmt.Errorf("list nodes: %w", err)
+		return "", needing(fmt.Errorf("list nodes: %w", err), preemptionAccess)
 	}
 	pods, err := listAll[*corev1.Pod](ctx, a, "/api/v1/pods")
 	if err != nil {
-		return "", fmt.Errorf("list pods: %w", err)
+		return "", needing(fmt.Errorf("list pods: %w", err), preemptionAccess)
 	}
 	if victims := w.victims(pod, replaces, nodes, pods); len(victims) > 0 {
 		return fmt.Sprintf("starts pods of priority %d that fit only by preempting others, and can so delete %s", *pod.Spec.Priority, checks.List(victims, 3)), nil
@@ -67,16 +69,17 @@ func podOwnerOf(d document) *workload {
 	return workloadOf(d)
 }
 
-// admit returns a pod as the scheduler would get it, and whether another pod can have a lower priority.
-func (a api) admit(ctx context.Context, pod *corev1.Pod) (_ *corev1.Pod, mayPreempt bool, err error) {
+// admit returns a workload's pod as the scheduler would get it, and whether another pod can have a lower priority.
+func (a api) admit(ctx context.Context, w *workload) (_ *corev1.Pod, mayPreempt bool, err error) {
+	pod := w.pod()
 	classes, err := listAll[schedulingv1.PriorityClass](ctx, a, "/apis/scheduling.k8s.io/v1/priorityclasses")
 	pod.GenerateName, pod.Name = pod.Name+"-", ""
 	var admitted corev1.Pod
 	if a.kube.Request(ctx, http.MethodPost, "/api/v1/namespaces/"+pod.Namespace+"/pods?dryRun=All", asJSON, asJSON, pod, &admitted) == nil {
 		pod = &admitted
 	}
-	if err != nil && pod.Spec.Priority == nil && pod.Spec.PriorityClassName != "" {
-		return nil, false, fmt.Errorf("list PriorityClasses: %w", err)
+	if err != nil && pod.Spec.Priority == nil && !a.takePriority(ctx, w, pod) {
+		return nil, false, needing(fmt.Errorf("list PriorityClasses: %w", err), "list on PriorityClasses, or create on pods for a dry run")
 	}
 	// The controller may create a pod that this user may not, so the defaults are also applied here.
 	var lowest int32
@@ -97,6 +100,16 @@ func (a api) admit(ctx context.Context, pod *corev1.Pod) (_ *corev1.Pod, mayPree
 	pod.Spec.Priority = new(scheduling.PodPriority(pod))
 	neverPreempts := pod.Spec.PreemptionPolicy != nil && *pod.Spec.PreemptionPolicy == corev1.PreemptNever
 	return pod, *pod.Spec.Priority > lowest && !neverPreempts, nil
+}
+
+// takePriority gives a pod the priority of one of the workload's present pods, if that has the same class.
+func (a api) takePriority(ctx context.Context, w *workload, pod *corev1.Pod) (found bool) {
+	_ = a.eachPod(ctx, w, func(p *corev1.Pod) { // the caller reports that the priority is unknown
+		if p.Spec.Priority != nil && p.Spec.PriorityClassName == pod.Spec.PriorityClassName {
+			pod.Spec.Priority, pod.Spec.PreemptionPolicy, found = p.Spec.Priority, p.Spec.PreemptionPolicy, true
+		}
+	})
+	return found
 }
 
 // victims describes the irreplaceable pods of lower priority on the nodes where the workload's new pods would preempt. Which

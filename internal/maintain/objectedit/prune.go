@@ -13,6 +13,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -29,6 +30,8 @@ type Pruning struct {
 	obsolete map[pruningGroup][]metav1.ObjectMeta
 	// spared counts the selected objects that must stay.
 	spared int
+	// claimOwners are the objects whose deletion would delete a PersistentVolumeClaim.
+	claimOwners map[types.UID]bool
 }
 
 // A pruningGroup is one line of the preview. Jobs are also grouped by the beginning of their names.
@@ -76,6 +79,9 @@ func (c *Cluster) PlanPruning(ctx context.Context, selection *edit.Pruning) (*Pr
 	case !r.Namespaced && selection.Namespace != "":
 		return nil, usererr.Usagef("%s belong to no namespace, so they need --all-namespaces", r)
 	}
+	if err := p.findClaimOwners(ctx, selection.Namespace); err != nil {
+		return nil, needing(fmt.Errorf("cannot tell whether the Jobs own volumes: %w", err), "list on PersistentVolumeClaims")
+	}
 	if err := p.list(ctx, selection); err != nil {
 		return nil, fmt.Errorf("list %s: %w", r, err)
 	}
@@ -98,12 +104,25 @@ func (c *Cluster) PlanPruning(ctx context.Context, selection *edit.Pruning) (*Pr
 func (p *Pruning) whySpared() string {
 	why := " without an owner or with a finalizer"
 	if p.isOfJobs() {
-		why = " that may still run, that a tool would create again, or with a finalizer"
+		why = " that may still run, that a tool would create again, that own a volume, or with a finalizer"
 	}
 	return "this leaves " + checks.Count(p.spared, p.resource.Kind) + why
 }
 
 func (p *Pruning) isOfJobs() bool { return p.resource.String() == edit.JobsResource }
+
+func (p *Pruning) findClaimOwners(ctx context.Context, namespace string) error {
+	if !p.isOfJobs() {
+		return nil
+	}
+	p.claimOwners = map[types.UID]bool{}
+	claims := resource{metav1.APIResource{Name: "persistentvolumeclaims", Namespaced: true}, corev1.SchemeGroupVersion}
+	return listPages(ctx, p.api, claims.path(namespace), url.Values{"limit": {"500"}}, asMetadataList, func(claim metav1.PartialObjectMetadata) {
+		for _, owner := range claim.OwnerReferences {
+			p.claimOwners[owner.UID] = true
+		}
+	})
+}
 
 func (p *Pruning) list(ctx context.Context, selection *edit.Pruning) error {
 	accept := asMetadataList
@@ -123,7 +142,7 @@ func (p *Pruning) add(o prunable) {
 	if p.isOfJobs() {
 		group.prefix, isObsolete = cmp.Or(o.cronJob(), o.GenerateName, sample.NamePrefix(o.Name)), o.isFinishedJob()
 	}
-	if !isObsolete || len(o.Finalizers) > 0 {
+	if !isObsolete || len(o.Finalizers) > 0 || p.claimOwners[o.UID] {
 		p.spared++
 		return
 	}
@@ -154,7 +173,7 @@ func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
 	warning := "WARNING: this cannot be undone, and their results are missing until their controller reports again"
 	if p.isOfJobs() {
 		lines = append(lines, fmt.Sprintf("of the finished Jobs with like names, the newest %d stay", edit.KeptJobs))
-		warning = "WARNING: this cannot be undone, and it also deletes their pods, with the logs, and whatever else they own"
+		warning = "WARNING: this cannot be undone, and it also deletes their pods, with the logs, and what they own, such as ConfigMaps"
 	}
 	return append(lines, warning), p.checkHalt(ctx)
 }

@@ -44,6 +44,7 @@ func TestOnlyFinishedJobsThatNothingRecreatesArePruned(t *testing.T) {
 		{"sync-cron", ownedBy("batch/v1", "CronJob", "sync"), complete},
 		{"sync-held", "finalizers: [example.com/audit]", complete},
 		{"sync-argo", "labels: {app.kubernetes.io/instance: shop}", complete},
+		{"sync-0", "uid: with-claim", complete},
 		{"sync-schema-v3", "", complete},
 		{"sync-1", "", complete},
 		{"sync-2", "", "{type: Failed, status: 'True'}"},
@@ -54,17 +55,21 @@ func TestOnlyFinishedJobsThatNothingRecreatesArePruned(t *testing.T) {
 		const form = "{metadata: {creationTimestamp: '2026-01-%02dT00:00:00Z', %s}, status: {conditions: [%s]}}"
 		s.put(jobs+job.name, parse(t, fmt.Sprintf(form, i+1, job.metadata, job.condition)))
 	}
+	s.put("/api/v1/namespaces/shop/persistentvolumeclaims/results", parse(t, "{metadata: {ownerReferences: [{uid: with-claim}]}}"))
 	prune := s.prune
 
+	s.forbid("persistentvolumeclaims")
+	s.wantAccess(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "list on PersistentVolumeClaims")
+	s.forbid()
 	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop"}), "--prefix or --cronjob")
 	s.want(prune(edit.Pruning{Resource: "configmaps", Namespace: "shop", Prefix: "s"}), "only Jobs and reports")
 	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", CronJob: "sync"}), "found no jobs.batch")
 	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "", "delete 2 Jobs in namespace shop", "cannot be undone")
-	want := []string{"export", "sync-3", "sync-4", "sync-5", "sync-argo", "sync-cron", "sync-held", "sync-helm", "sync-operator", "sync-runs", "sync-schema-v3"}
+	want := []string{"export", "sync-0", "sync-3", "sync-4", "sync-5", "sync-argo", "sync-cron", "sync-held", "sync-helm", "sync-operator", "sync-runs", "sync-schema-v3"}
 	if got := s.namesIn(jobs); !slices.Equal(got, want) {
 		t.Errorf("the Jobs %q are left, want %q", got, want)
 	}
-	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "nothing can be deleted: this leaves 5 Jobs")
+	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "nothing can be deleted: this leaves 6 Jobs")
 }
 
 func TestOnlyReportsAboutAnotherObjectArePruned(t *testing.T) {

@@ -64,6 +64,13 @@ func (c *Cluster) PlanRBACDefaults(ctx context.Context, selection *edit.RBACDefa
 		planned = append(planned, x)
 	}
 	note := describeHeld(held)
+	if state.unread != nil && len(selection.Names) == 0 {
+		unread := fmt.Errorf("the roles of kubeadm and of optional features were not checked: %w", state.unread)
+		if len(planned) == 0 {
+			return nil, needing(unread, "get on ConfigMaps and ServiceAccounts in namespace kube-system")
+		}
+		note = strings.TrimSpace(note + "\n" + unread.Error())
+	}
 	switch {
 	case len(planned) > 0:
 		return c.newEdit(defaultRBACLabel, note, planned...), nil

@@ -1,6 +1,7 @@
 package objectedit
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -21,6 +22,8 @@ type rbacState struct {
 	policy []defaults.Default
 	have   defaults.Objects
 	served map[schema.GroupResource]bool
+	// unread is set if an object that decides which defaults the cluster has could not be read.
+	unread error
 }
 
 func (a api) readRBAC(ctx context.Context) (state rbacState, err error) {
@@ -29,7 +32,8 @@ func (a api) readRBAC(ctx context.Context) (state rbacState, err error) {
 		return state, err
 	}
 	exists := func(path string) bool {
-		found, _ := a.get(ctx, "/api/v1/namespaces/kube-system"+path) // nothing is restored for an object that cannot be read
+		found, err := a.get(ctx, "/api/v1/namespaces/kube-system"+path)
+		state.unread = cmp.Or(state.unread, err)
 		return found != nil
 	}
 	hasAccount := func(name string) bool { return exists("/serviceaccounts/" + name) }
