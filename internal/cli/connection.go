@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/remediate"
@@ -27,7 +28,7 @@ var (
 // connect notes which cluster the command's flags, environment and configuration select.
 func (a *app) connect(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	if fs.Lookup("kubeconfig") == nil {
+	if fs.Lookup("kubeconfig") == nil || fs.Changed(remoteedit.PeerFlag) { // the far end's paths mean nothing to the operator
 		return
 	}
 	implied := map[string]string{}

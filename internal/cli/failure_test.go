@@ -90,7 +90,7 @@ var clusterCommands = []struct {
 	{line: "watch --window 1s --dir DIR", diagnoses: true},
 	{line: "serve --window 1s --listen 127.0.0.1:0", diagnoses: true},
 	{line: "accept --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "fix", codes: [3]int{3, 0, 0}, diagnoses: true},
+	{line: "fix", codes: [3]int{3, 3, 2}, diagnoses: true},
 	{line: "vitals --window 1s", codes: [3]int{3, 3, 3}},
 	{line: "top --window 1s", codes: [3]int{3, 3, 3}},
 	{line: "load --window 1s", codes: [3]int{3, 3, 3}},
@@ -200,6 +200,7 @@ func TestEveryCommandIsTestedForFailure(t *testing.T) {
 	covered := []string{
 		"config view", "etcd restore-runbook", "fix manifest", "fix kubeconfig", "fix kubelet-config", "fix undo",
 		"fix component-config", "fix service", "fix admin-certificate", "fix etcd-restore",
+		"fix cni", "fix credentials", "fix unit",
 	}
 	for _, command := range clusterCommands {
 		covered = append(covered, command.line)

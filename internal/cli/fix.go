@@ -3,10 +3,13 @@ package cli
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/run"
@@ -35,8 +38,9 @@ is saved in the state directory for apply --resume.
 The commands edit a file on a node or an API object: they show the diff, ask,
 verify the result and restore the previous content if it fails.
 
-Exit codes: 0 fixed, done or nothing to do, 3 cannot tell, 4 refused with
-nothing changed, 5 not fixed or stopped partway, 64 usage error.`,
+Exit codes: 0 fixed, done or nothing to do, 2 a critical problem is left,
+3 cannot tell, 4 refused with nothing changed, 5 not fixed or stopped partway,
+64 usage error.`,
 		Example: `  ktriage fix
   ktriage fix --problem 1c0ffee5-4f2a9c
   ktriage fix etcd-defrag
@@ -72,6 +76,7 @@ nothing changed, 5 not fixed or stopped partway, 64 usage error.`,
 	f.addDialogue(cmd.Flags())
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "skip the confirmation prompt")
 	addPeer(cmd.Flags(), &f.peer)
+	a.addClusterID(cmd.PersistentFlags())
 	cmd.AddCommand(a.editCommands()...)
 	return cmd
 }
@@ -86,6 +91,9 @@ func (a *app) runRecipe(cmd *cobra.Command, f *recipeFlags, args []string) error
 	}
 	if len(f.source.From) > 0 {
 		return a.preview(cmd.Context(), f, r)
+	}
+	if err := a.selectForRecipe(cmd, f, r); err != nil {
+		return edited(err)
 	}
 	s, p, err := a.planRecipe(cmd, f, r)
 	if err != nil {
@@ -108,6 +116,22 @@ func (a *app) runRecipe(cmd *cobra.Command, f *recipeFlags, args []string) error
 		return coded{txn.ErrNotConfirmed, ExitRefused}
 	}
 	return a.carryOut(cmd, s, p, false)
+}
+
+// selectForRecipe goes by this node if the recipe changes its files, or if the kubeconfig does not identify a cluster.
+func (a *app) selectForRecipe(cmd *cobra.Command, f *recipeFlags, r *remediate.Recipe) error {
+	if r == &remediate.MemberReplace { // the node's API server may serve a database of its own
+		a.wanted = a.wanted.WithoutUID()
+		return a.selectNode(cmd.Context(), f, cmd.Flags().Changed(remoteedit.PeerFlag))
+	}
+	isKnown, err := a.selectCluster(cmd.Context(), &f.source.Kube)
+	if err == nil && !isKnown && !a.wanted.IsZero() {
+		return a.selectNode(cmd.Context(), f, false)
+	}
+	if endpoints := strings.Join(f.source.Etcd.Endpoints, ","); a.Cluster == "" && endpoints != "" {
+		a.Cluster = "the etcd at " + withoutCredentials(endpoints)
+	}
+	return err
 }
 
 // areInputs reports whether all arguments are files. A recipe stays one even if a file has its name.
@@ -136,8 +160,14 @@ func (a *app) listRecipes(cmd *cobra.Command, f *fixFlags) error {
 			"ktriage doctor shows why")
 	}
 	if lacksAccess {
-		return nil
+		return coded{a.failure, ExitUnknown}
 	}
 	planview.WriteRecipes(a.Stdout, rep)
+	switch {
+	case f.yes && len(rep.Problems) > 0:
+		return coded{errors.New("--yes needs a recipe or the command of one plan, so nothing was changed"), ExitRefused}
+	case rep.Status == checks.Critical:
+		return exitCode(ExitCritical)
+	}
 	return nil
 }

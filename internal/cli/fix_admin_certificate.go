@@ -49,6 +49,10 @@ Exit codes: 0 done, 4 refused with nothing changed, 5 failed, 64 usage error.`,
 				fmt.Fprintln(a.Stdout, base64.StdEncoding.EncodeToString(der))
 				return edited(err)
 			}
+			if _, err := a.selectCluster(cmd.Context(), &f.source.Kube); err != nil {
+				return err
+			}
+			a.api = nil // only the user's own file changes
 			user, err := currentUser(&f.source.Kube)
 			if err != nil {
 				return edited(err)

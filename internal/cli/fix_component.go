@@ -81,6 +81,8 @@ func (a *app) editOnNodes(cmd *cobra.Command, f *editFlags, file *edit.File) err
 func (f *editFlags) addNodeEdit(cmd *cobra.Command) {
 	f.addTransaction(cmd.Flags())
 	f.addNodes(cmd.Flags())
+	cmd.Flags().StringVar(&f.source.Kube.File, "kubeconfig", "", "the kubeconfig `file` of the cluster that the hosts of --ssh must belong to")
+	cmd.Flags().StringVar(&f.source.Kube.Overrides.CurrentContext, "context", "", "the `name` of its context, if that is not the current one")
 	cmd.Flags().StringVar(&f.source.HostRoot, "host-root", "",
 		"`directory` where the node's root is mounted, if ktriage runs in a container")
 }

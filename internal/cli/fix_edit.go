@@ -12,7 +12,6 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
@@ -58,7 +57,7 @@ func (a *app) openEdit(ctx context.Context, f *editFlags, e *journal.Entry) (txn
 	case journal.File, journal.Revert:
 		return a.editedNode(f).Open(e)
 	case journal.Object:
-		c, _, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
+		c, _, err := a.openCluster(ctx, f)
 		if err != nil {
 			return nil, err
 		}
@@ -157,7 +156,7 @@ func (f *editFlags) addChanges(fs *pflag.FlagSet, ops ...edit.Op) {
 }
 
 func (a *app) runner(f *editFlags, dir journal.Dir) txn.Runner {
-	r := txn.Runner{Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
+	r := txn.Runner{Gate: a.api, Console: a.Console, Journal: dir, DryRun: f.dryRun, Timeout: f.timeout}
 	r.ID = f.editID
 	r.OnUnverified = a.step.OnUnverified
 	r.OnOutage = a.step.OnOutage

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -39,6 +40,10 @@ Exit codes: 0 restored, 4 refused with nothing changed, 5 stopped partway,
 			if f.HostRoot != "" {
 				return usererr.Usagef("a restore does not work under --host-root")
 			}
+			a.wanted = a.wanted.WithoutUID() // the present database may have lost it
+			if err := a.selectNode(cmd.Context(), &recipeFlags{source: f}, false); err != nil {
+				return refused(err)
+			}
 			runbook, err := a.runbook(cmd, &f, args, o)
 			if err != nil {
 				return err
@@ -66,6 +71,9 @@ Exit codes: 0 restored, 4 refused with nothing changed, 5 stopped partway,
 				return refused(errors.New("the restore needs root"))
 			case !yes && !a.Confirm(cmd.Context()):
 				return coded{txn.ErrNotConfirmed, ExitRefused}
+			}
+			if err := cmp.Or(a.api.CheckHalt(cmd.Context()), a.api.Lock(cmd.Context())); err != nil {
+				return refused(err)
 			}
 			if err := maintain.RunRestore(cmd.Context(), blocks, discardsWrites, a.Stdout); err != nil {
 				return coded{err, ExitStopped}

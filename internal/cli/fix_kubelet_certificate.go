@@ -39,7 +39,7 @@ node with --ssh, or run it as root on the node.
 			case err != nil:
 				return err
 			case isAsked:
-				return a.printKubeletRequest(&f)
+				return a.printKubeletRequest(cmd.Context(), &f)
 			case len(f.changes) > 0:
 				return a.editOnNodes(cmd, &f, &edit.File{Kind: edit.Credentials, Changes: f.changes})
 			}
@@ -59,7 +59,10 @@ node with --ssh, or run it as root on the node.
 	return cmd
 }
 
-func (a *app) printKubeletRequest(f *editFlags) error {
+func (a *app) printKubeletRequest(ctx context.Context, f *editFlags) error {
+	if err := a.selectNode(ctx, &f.recipeFlags, true); err != nil {
+		return edited(err)
+	}
 	request, err := a.editedNode(f).KubeletRequest()
 	if errors.Is(err, txn.ErrNoChange) {
 		return coded{err, remoteedit.ExitNothing}
@@ -73,7 +76,8 @@ func (a *app) kubeletRenewal(cmd *cobra.Command, f *editFlags, c *objectedit.Clu
 		if len(f.hosts) == 0 {
 			return a.editedNode(f).KubeletRequest()
 		}
-		return askOverSSH(ctx, f.hosts[0], edit.KubeletCertificate, "--request")
+		a.wanted = a.wanted.With(a.api.Identify(ctx))
+		return askOverSSH(ctx, f.hosts[0], edit.KubeletCertificate, append(a.farEndFlags(), "--request")...)
 	}
 	install := func(chain []byte) error {
 		f.yes = true // the operator has confirmed the renewal

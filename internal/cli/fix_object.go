@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/objectedit"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -90,7 +89,7 @@ func (f *editFlags) addCluster(cmd *cobra.Command) {
 }
 
 func (a *app) editObjects(ctx context.Context, f *editFlags, plan func(*objectedit.Cluster, string) (*objectedit.Edit, error)) error {
-	c, namespace, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
+	c, namespace, err := a.openCluster(ctx, f)
 	if err != nil {
 		return edited(err)
 	}

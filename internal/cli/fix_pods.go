@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/objectedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -72,7 +71,7 @@ Exit codes: 0 done, 4 refused or no workload lacks pods, 64 usage error.`,
 }
 
 func (a *app) perform(ctx context.Context, f *editFlags, plan func(*objectedit.Cluster, string) (txn.Action, error)) error {
-	c, namespace, err := maintain.OpenCluster(ctx, a.Env, &f.source.Kube, f.stateDir)
+	c, namespace, err := a.openCluster(ctx, f)
 	if err != nil {
 		return edited(err)
 	}

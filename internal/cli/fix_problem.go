@@ -12,6 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/maintain/fixloop"
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
 	"github.com/ktriage/ktriage/internal/run"
@@ -29,6 +31,9 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	}
 	loop, err := a.newLoop(cmd, &f.recipeFlags)
 	if err != nil {
+		return err
+	}
+	if loop.Wanted, err = a.selectForPlans(cmd.Context(), f); err != nil {
 		return err
 	}
 	if loop.View, err = a.diagnosisOptions(f); err != nil {
@@ -53,8 +58,28 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 		return exitCode(ExitStopped)
 	case verdict == outcome.CannotTell:
 		return exitCode(ExitUnknown)
+	case loop.HasCriticalProblem() && !f.dryRun:
+		return exitCode(ExitCritical)
 	}
 	return nil
+}
+
+// selectForPlans returns the cluster that the diagnosis must show, if the kubeconfig has not settled that.
+func (a *app) selectForPlans(ctx context.Context, f *fixFlags) (clusterid.Identity, error) {
+	if ofPlan, err := clusterid.Parse(report.ParsePlanID(f.problem).Cluster); err == nil {
+		if !a.wanted.IsZero() && !a.wanted.Is(ofPlan) {
+			return ofPlan, usererr.Usagef("--problem and --%s name different clusters", command.ClusterIDFlag)
+		}
+		a.wanted = ofPlan
+	}
+	if f.node.Only {
+		return a.wanted, nil
+	}
+	isKnown, err := a.selectCluster(ctx, &f.source.Kube)
+	if isKnown {
+		return clusterid.Identity{}, err
+	}
+	return a.wanted, err
 }
 
 func (a *app) newLoop(cmd *cobra.Command, f *recipeFlags) (*fixloop.Loop, error) {
@@ -73,6 +98,7 @@ func (a *app) newLoop(cmd *cobra.Command, f *recipeFlags) (*fixloop.Loop, error)
 		Engine:      a.engine(cmd, f),
 		Store:       store,
 		Cluster:     func() sequence.Cluster { return a.selectedCluster(&f.source.Kube) },
+		Unlock:      a.sharedGate().Unlock,
 		Interactive: a.isInteractive() && !f.yes,
 		Yes:         f.yes,
 		DryRun:      f.dryRun,
@@ -142,6 +168,9 @@ func (a *app) undoPlan(cmd *cobra.Command, f *editFlags, record *sequence.Record
 	}
 	loop, err := a.newLoop(cmd, &f.recipeFlags)
 	if err != nil {
+		return err
+	}
+	if _, err := a.selectCluster(cmd.Context(), &f.source.Kube); err != nil {
 		return err
 	}
 	loop.ContinueUnverified = f.continueUnverified

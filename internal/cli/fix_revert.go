@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/maintain/objectedit"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/revertview"
 	"github.com/ktriage/ktriage/internal/run"
@@ -103,6 +104,9 @@ func (a *app) findReverts(cmd *cobra.Command, f *editFlags, baseline string) ([]
 	}
 	if err == nil { // a revert on a node does not need the API server
 		a.Access.Dismiss()
+		if a.wanted.IsZero() { // the change is that of the cluster which was diagnosed
+			a.wanted, _ = clusterid.Parse(outcome.Report.Cluster.ID)
+		}
 	}
 	return all, err
 }
@@ -141,7 +145,7 @@ func (a *app) revertCommand(f *editFlags, r run.Revert) string {
 	if r.File != nil && len(hosts) > 0 {
 		line += " --ssh=" + command.Quote(strings.Join(hosts, ","))
 	}
-	return a.Connection.Command(line)
+	return command.Bind(a.Connection.Command(line), a.wanted.ID())
 }
 
 func (a *app) revert(cmd *cobra.Command, f *editFlags, r run.Revert) error {

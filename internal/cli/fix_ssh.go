@@ -71,10 +71,16 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 	if err := f.checkNodes(cmd); err != nil {
 		return err
 	}
+	onThisNode := func(ctx context.Context) error {
+		if err := a.selectNode(ctx, &f.recipeFlags, f.peer != ""); err != nil {
+			return err
+		}
+		return local(ctx)
+	}
 	switch {
 	case f.peer != "":
 		ctx, f.nearEnd = remoteedit.Serve(ctx, &a.Console)
-		err := local(ctx)
+		err := onThisNode(ctx)
 		if errors.Is(err, errNoEdit) {
 			f.nearEnd.Verified()
 		}
@@ -83,7 +89,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 		}
 		return edited(err)
 	case len(f.hosts) == 0:
-		return edited(local(ctx))
+		return edited(onThisNode(ctx))
 	}
 	args := append(slices.Clone(remote.Args), "--timeout="+f.timeout.String())
 	for _, name := range []string{"yes", "dry-run", "allow-single-member", "keep", "list"} {
@@ -97,6 +103,22 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 	if f.editID != "" {
 		args = append(args, "--"+sequence.EditIDFlag+"="+f.editID)
 	}
+	isUndo, onlyReads := cmd.Name() == "undo", f.dryRun || cmd.Flags().Changed("list")
+	if isUndo && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("list")) && !a.isStep() { // only the right node has an edit's ID
+		a.Cluster = "that of " + strings.Join(f.hosts, ", ")
+		args = append(args, a.farEndFlags()...)
+	} else {
+		args = append(args, a.selectHosts(ctx, &f.source.Kube, f.hosts)...)
+	}
+	remote.Admit = func(ctx context.Context) (err error) {
+		if !isUndo {
+			err = a.api.CheckHalt(ctx)
+		}
+		if err != nil || onlyReads {
+			return err
+		}
+		return a.api.Lock(ctx)
+	}
 	remote.Name, remote.Args = "fix "+cmd.Name(), args
 	remote.OnUnverified = a.step.OnUnverified
 	remote.OnOutage = a.step.OnOutage
@@ -107,7 +129,7 @@ func (a *app) onNodes(cmd *cobra.Command, f *editFlags, remote remoteedit.Comman
 	case f.yes:
 		policy = remoteedit.Stop
 	}
-	return edited(remoteedit.Run(ctx, a.Console, f.hosts, remote, f.dryRun || cmd.Flags().Changed("list"), policy))
+	return edited(remoteedit.Run(ctx, a.Console, f.hosts, remote, onlyReads, policy))
 }
 
 // askOverSSH runs a subcommand of fix that changes nothing on a host, and prints its answer in base64.

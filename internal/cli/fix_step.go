@@ -41,6 +41,9 @@ func (a *app) engine(parent *cobra.Command, f *recipeFlags) sequence.Engine {
 		step := a.forStep(call, f.verbose)
 		defer func() { step.unregisterPatterns() }()
 		defer a.EraseProgress()
+		if sequence.RunsRecipe(call.Args) { // it takes the Lease itself
+			a.gate.Unlock()
+		}
 		root := step.root(call.Args[0])
 		cmd, _, err := root.Find(call.Args)
 		if err != nil {
@@ -68,7 +71,7 @@ func (a *app) forStep(call sequence.Call, isVerbose bool) *app {
 		env.Stderr = &progressWriter{to: &a.Console}
 		env.StderrTTY = false
 	}
-	return &app{Env: &env, in: a.in, step: call, unregisterPatterns: func() {}}
+	return &app{Env: &env, in: a.in, step: call, gate: a.sharedGate(), unregisterPatterns: func() {}}
 }
 
 func (a *app) stepArgs(parent, cmd *cobra.Command, call sequence.Call, isUnattended bool) command.Args {

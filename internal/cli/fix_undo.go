@@ -77,6 +77,7 @@ its edits, the last one first.
 				if err != nil {
 					return err
 				}
+				r.Gate = a.api // an object's cluster is not this node's
 				return r.Undo(ctx, e.Entry, t)
 			})
 		},

@@ -27,7 +27,7 @@ var flagGroups = []helpGroup{
 	{"Input", "from at since until ssh node host-root logs log-lines log-since"},
 	{"Probe", "probe probe-namespace probe-image probe-timeout"},
 	{"Output", "output full verbose advice color fail-on baseline record"},
-	{"Safety", "dry-run yes max-stall min-interval settle settle-timeout require-snapshot allow-down " +
+	{"Safety", "dry-run yes cluster-id max-stall min-interval settle settle-timeout require-snapshot allow-down " +
 		"assume-down allow-single-member without-kubernetes"},
 	{"Multiple clusters", "contexts all-contexts parallel reports summary"},
 	{"Prometheus", "prometheus prometheus-match prometheus-token-file prometheus-user-file prometheus-cacert " +

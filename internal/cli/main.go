@@ -19,8 +19,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/maintain/gate"
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/model/access"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -74,6 +76,7 @@ func execute(ctx context.Context, in Invocation) int {
 		return ExitUsage
 	}
 	defer func() { a.unregisterPatterns() }()
+	defer func() { a.gate.Unlock() }()
 	args := in.Args[1:]
 	if a.Relayed = in.isNested || isFarEnd(args); !a.Relayed {
 		a.Access = new(access.Log)
@@ -101,6 +104,11 @@ type app struct {
 
 	failure *access.Failure // see lacksAccess
 	step    sequence.Call   // set if the command runs as a step of a plan
+
+	// See fix_cluster.go.
+	wanted clusterid.Identity
+	gate   *gate.Gate
+	api    *gate.API
 
 	unregisterPatterns func()
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -23,12 +24,15 @@ func (a *app) replaceMemberOverSSH(cmd *cobra.Command, f *fixFlags) error {
 	isForwarded := func(flag *pflag.Flag) bool {
 		return isRecipeOption(flag) || slices.Contains([]string{"yes", "dry-run", "verbose", "etcd-endpoints"}, flag.Name)
 	}
-	isLocal := func(flag *pflag.Flag) bool { return flag.Name != "ssh" && !isForwarded(flag) }
+	isLocal := func(flag *pflag.Flag) bool {
+		return !slices.Contains([]string{"ssh", "kubeconfig", "context", command.ClusterIDFlag}, flag.Name) && !isForwarded(flag)
+	}
 	if name := changedFlag(cmd, isLocal); name != "" && !a.isStep() {
 		return usererr.Usagef("--%s cannot be used with --ssh, because the node's own files select the cluster", name)
 	}
 	remote := remoteedit.Command{
 		Name: "fix " + remediate.MemberReplace.ID,
+		Args: a.selectHosts(cmd.Context(), &f.source.Kube, hosts),
 		Hint: "ktriage doctor --ssh=" + hosts[0] + " shows whether the replacement is unfinished, and how to continue it",
 	}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
@@ -36,6 +40,7 @@ func (a *app) replaceMemberOverSSH(cmd *cobra.Command, f *fixFlags) error {
 			remote.Args = append(remote.Args, asArgument(flag))
 		}
 	})
+	remote.Admit = a.api.CheckHalt
 	isEmpty := false
 	remote.OnSteps = func(count int) {
 		isEmpty = count == 0

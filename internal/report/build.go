@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -77,7 +78,7 @@ type Run struct {
 }
 
 // Facts are those that the report itself reads, for its header.
-var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSummary, cluster.WhatKind, cluster.Instances}
+var Facts = []collectors.Any{cluster.HowReached, cluster.Version, cluster.NodeSummary, cluster.WhatKind, cluster.Instances, healthy.ClusterUID}
 
 // New makes the document of a run.
 func New(r Run) *Report {
@@ -97,6 +98,7 @@ func New(r Run) *Report {
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
+	rep.Cluster.ID = clusterid.In(append([]*collectors.Snapshot{cmp.Or(r.Views[""], r.Snapshot)}, r.views()...)...).ID()
 	rep.Viewpoints, rep.FoundHosts = r.viewpoints(), r.FoundHosts
 	rep.setWindows(r.Snapshot.Samplings())
 	byID := map[checks.ID]*checks.Check{}
@@ -130,6 +132,7 @@ func New(r Run) *Report {
 		problem.assess(p)
 		plan := advise.Plan(planning, p)
 		problem.setPlan(plan)
+		problem.bind(rep.Cluster.ID)
 		r.noteUnread(plan)
 		problem.doubtHarmless(rep.Functions)
 		rep.Problems = append(rep.Problems, problem)

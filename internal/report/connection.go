@@ -17,6 +17,18 @@ func (r *Report) connect(c command.Connection) {
 	}
 }
 
+// bind makes the problem's commands of ktriage fix refuse any other cluster.
+func (p *Problem) bind(clusterID string) {
+	for _, steps := range [][]Remedy{p.Remedies, p.Chosen} {
+		for i := range steps {
+			steps[i].Command = command.Bind(steps[i].Command, clusterID)
+		}
+	}
+	if p.NextCommand != nil {
+		p.NextCommand.Command = command.Bind(p.NextCommand.Command, clusterID)
+	}
+}
+
 // WithFlags appends the flags that select the report's cluster to a kubectl or ktriage command.
 func (r *Report) WithFlags(line string) string {
 	if r.KubeFlags == "" {

@@ -13,7 +13,7 @@ import (
 
 // A Plan is a repair that ktriage fix can apply.
 type Plan struct {
-	// ID is the problem's ID, a hyphen, and a digest of what the steps change.
+	// ID has the problem's ID, a digest of what the steps change, and the cluster's ID, separated by hyphens.
 	ID string `json:"id"`
 	// Steps are indexes into the problem's steps, from 0. The repair may have further steps that the operator takes by hand.
 	Steps []int `json:"steps"`
@@ -21,16 +21,24 @@ type Plan struct {
 	Command string `json:"command"`
 }
 
-// ProblemID returns the problem's part of a plan's ID. It returns a problem's ID unchanged.
-func ProblemID(id string) string {
-	problem, _, _ := strings.Cut(id, "-")
-	return problem
+// A PlanID has the parts of a plan's ID. A problem's ID has only the first, and an unknown cluster leaves the last one out.
+type PlanID struct{ Problem, Steps, Cluster string }
+
+// ParsePlanID splits the ID of a plan or of a problem.
+func ParsePlanID(text string) (id PlanID) {
+	id.Problem, text, _ = strings.Cut(text, "-")
+	id.Steps, id.Cluster, _ = strings.Cut(text, "-")
+	return id
+}
+
+func (id PlanID) String() string {
+	return strings.TrimRight(id.Problem+"-"+id.Steps+"-"+id.Cluster, "-")
 }
 
 // HasStepsOf reports whether the plan makes the same changes as the one with an ID, for whichever problem.
 func (p Plan) HasStepsOf(id string) bool {
-	_, digest, isOfPlan := strings.Cut(id, "-")
-	return isOfPlan && strings.HasSuffix(p.ID, "-"+digest)
+	steps := ParsePlanID(id).Steps
+	return steps != "" && steps == ParsePlanID(p.ID).Steps
 }
 
 // A Repair is one way to end a problem: a step, and those that complete it.
@@ -92,23 +100,23 @@ func (r *Report) AddPlans(site Site) {
 		p := &r.Problems[i]
 		var routes command.Route
 		for _, repair := range p.Repairs() {
-			plan, route := site.plan(p.ID, repair)
+			plan, route := site.plan(PlanID{Problem: p.ID, Cluster: r.Cluster.ID}, repair)
 			if len(plan.Steps) > 0 {
 				p.Plans = append(p.Plans, plan)
 				routes = routes.Join(route)
 			}
 		}
 		switch {
-		case len(p.Plans) == 1:
+		case len(p.Plans) == 1 && p.Repairs()[0].Plan != nil:
 			p.FixCommand = p.Plans[0].Command
-		case len(p.Plans) > 1:
-			p.FixCommand = site.FixCommand(routes, "--problem", p.ID)
+		case len(p.Plans) > 0: // a later repair is taken only by choice, even if the first has to be made by hand
+			p.FixCommand = command.Bind(site.FixCommand(routes, "--problem", p.ID), r.Cluster.ID)
 		}
 	}
 }
 
 // plan covers a repair up to the first step that ktriage cannot apply. Its ID does not depend on how the cluster was reached.
-func (s Site) plan(problemID string, repair Repair) (plan Plan, route command.Route) {
+func (s Site) plan(id PlanID, repair Repair) (plan Plan, route command.Route) {
 	digest := sha256.New()
 	for i, step := range repair.Steps {
 		commands := step.FixCommands()
@@ -122,10 +130,11 @@ func (s Site) plan(problemID string, repair Repair) (plan Plan, route command.Ro
 			if args.Is("fix", edit.RetryCommand) { // it is added as soon as a pod is rejected, and changes no setting
 				continue
 			}
-			fmt.Fprintf(digest, "%q %q\n", s.Connection.Strip(args).WithoutRoute(), step.Nodes)
+			fmt.Fprintf(digest, "%q %q\n", s.Connection.Strip(args).WithoutRoute().WithoutClusterID(), step.Nodes)
 		}
 	}
-	plan.ID = fmt.Sprintf("%s-%.3x", problemID, digest.Sum(nil))
+	id.Steps = fmt.Sprintf("%.3x", digest.Sum(nil))
+	plan.ID = id.String()
 	plan.Command = s.FixCommand(route, "--problem", plan.ID)
 	return plan, route
 }

@@ -69,6 +69,20 @@ func TestOnlyASinglePlanIsNamedInTheCommand(t *testing.T) {
 	}
 }
 
+func TestALaterRepairIsTakenOnlyByChoice(t *testing.T) {
+	byHand := report.Remedy{Role: checks.Repair, Title: "make the pods comply"}
+	relax := repairStep("ktriage fix object namespace/shop --remove metadata.labels.enforce")
+	rep := report.Report{Cluster: report.Cluster{ID: "0123ab"}, Problems: []report.Problem{{ID: "0000abcd", Chosen: []report.Remedy{byHand, relax}}}}
+	rep.AddPlans(report.Site{})
+	p := rep.Problems[0]
+	if want := "ktriage fix --problem 0000abcd --cluster-id=0123ab"; p.FixCommand != want {
+		t.Errorf("got %q, want %q", p.FixCommand, want)
+	}
+	if len(p.Plans) != 1 || report.ParsePlanID(p.Plans[0].ID).Cluster != "0123ab" {
+		t.Errorf("got the plans %v, want one for the cluster", p.Plans)
+	}
+}
+
 func TestPlanIDDependsOnTheChangeAndNotOnTheRoute(t *testing.T) {
 	idOf := func(site report.Site, line string, nodes ...string) string {
 		step := repairStep(line)
@@ -78,7 +92,7 @@ func TestPlanIDDependsOnTheChangeAndNotOnTheRoute(t *testing.T) {
 	const edit = "ktriage fix manifest etcd --set-flag a=1"
 	prod := report.Site{Connection: command.Connection{Kube: []command.Flag{{Name: "context", Value: "prod"}}}}
 	want := idOf(report.Site{}, edit, "cp-1")
-	if got := idOf(prod, edit+" --ssh=ops@192.0.2.1 --context prod", "cp-1"); got != want {
+	if got := idOf(prod, edit+" --ssh=ops@192.0.2.1 --context prod --cluster-id=0123ab", "cp-1"); got != want {
 		t.Errorf("another route gives %s, want %s", got, want)
 	}
 	if idOf(report.Site{}, edit+"0", "cp-1") == want || idOf(report.Site{}, edit, "cp-1", "cp-2") == want {

@@ -66,8 +66,6 @@ type Report struct {
 	Changes *Changes `json:"changes,omitempty"`
 	// Viewpoints are the nodes that were seen from within, with --ssh or in captures that were merged.
 	Viewpoints []string `json:"viewpoints,omitempty"`
-	// ProvenNodes are the nodes that --ssh has reached, and that have the CA certificate of the kubeconfig.
-	ProvenNodes []string `json:"-"`
 	// FoundHosts are those that --ssh tried because the API server did not list the nodes.
 	FoundHosts []FoundHost `json:"foundHosts,omitempty"`
 	// Input describes the files that were read, if any.
@@ -127,6 +125,8 @@ type Tool struct {
 
 // Cluster describes the diagnosed cluster.
 type Cluster struct {
+	// ID is what --cluster-id takes: digests of the cluster's CA certificate and of the UID of kube-system. Logs and older reports have none.
+	ID           string    `json:"id,omitempty"`
 	Name         string    `json:"name"`
 	Server       string    `json:"server,omitempty"`
 	Distribution string    `json:"distribution"`
@@ -227,7 +227,7 @@ type Problem struct {
 	Proposals []Proposal `json:"proposals,omitempty"`
 	// Plans are the repairs among the steps that ktriage fix can apply. Only a live report has them.
 	Plans []Plan `json:"plans,omitempty"`
-	// FixCommand applies the plan, or offers the choice if there are several. It exits with 0 only if the problem is gone.
+	// FixCommand applies the plan of the first repair, or offers the choice among several repairs. It exits with 0 only if the problem is gone, and no critical one is left.
 	FixCommand string `json:"fixCommand,omitempty"`
 	// NoRepair says why the steps of a confirmed cause include no repair.
 	NoRepair string `json:"noRepair,omitempty"`

@@ -25,9 +25,8 @@ import (
 // A nodeCapture is another node's view of an origin's incident.
 type nodeCapture struct {
 	capture.Node
-	rec      *capture.Recording // nil if there is a gap
-	login    string             // the destination that ssh reached it at, in a live run
-	isProven bool               // it has the CA certificate of the kubeconfig
+	rec   *capture.Recording // nil if there is a gap
+	login string             // the destination that ssh reached it at, in a live run
 }
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.

@@ -165,11 +165,6 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	doc.Budgets = bottleneck.Corrected(budget.All(result.Viewpoints()...), result.Findings)
 	doc.Vitals = vitals.WithThresholds(vitals.Read(result.Snapshot, doc.Budgets...), result.Checks, spec.Tuning)
 	rep := spec.report(ctx, doc)
-	for _, n := range nodes {
-		if n.isProven {
-			rep.ProvenNodes = append(rep.ProvenNodes, n.Name)
-		}
-	}
 	rep.FinishedEarly, rep.NotRun = own.FinishedEarly, judge.CountNotRun(result.Findings)
 	if o.Meta == nil {
 		rep.AddPlans(report.Site{Connection: env.Connection, ViewFlags: j.viewFlags, LocalNode: localNodeOf(own)})

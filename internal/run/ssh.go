@@ -281,8 +281,6 @@ func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 			continue
 		}
 		switch there := identify(ctx, n.rec); here.membership(there) {
-		case Member:
-			t.nodes[i].isProven = true
 		case Foreign:
 			gap := collectors.Gapf(collectors.Malformed, "ssh reached %s, which is a node of another cluster: its CA certificate differs from the kubeconfig's", n.Name)
 			t.nodes[i] = nodeCapture{Node: capture.Node{Name: n.Name, Host: n.Host, FoundIn: n.FoundIn, Gap: gap.With("select its cluster with --context, or name this one's hosts: --ssh=HOST,USER@HOST")}}

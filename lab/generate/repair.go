@@ -281,7 +281,7 @@ func (b *Bench) repairOnce(ctx context.Context, w *watch, before measurement, op
 	if err != nil {
 		return "", err
 	}
-	effect, detail, err := b.awaitEffect(ctx, w, before, pasted[len(pasted)-1].Exit == 0)
+	effect, detail, err := b.awaitEffect(ctx, w, before, pasted[len(pasted)-1].Succeeded())
 	if err != nil {
 		return "", err
 	}

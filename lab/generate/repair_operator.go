@@ -132,7 +132,7 @@ func (b *Bench) paste(ctx context.Context, a *attempt) ([]trial.Pasted, error) {
 		}
 		pasted, _ := trial.Paste(ctx, b.operator(a, m), line.Command, trial.ManyAnswers, b.Log) // the exit code is the result
 		pasted.Machine = m.Name
-		if all = append(all, pasted); pasted.Exit != 0 {
+		if all = append(all, pasted); !pasted.Succeeded() {
 			break
 		}
 	}

@@ -105,7 +105,7 @@ func (p *play) repair(ctx context.Context, problem matrix.Problem, lines []Line)
 	}
 	last := pasted[len(pasted)-1]
 	wait := p.Wait
-	if last.Exit != 0 {
+	if !last.Succeeded() {
 		wait = min(wait, failedWait)
 	}
 	if err := p.awaitEffect(ctx, wait); err != nil {
@@ -161,7 +161,7 @@ func (p *play) paste(ctx context.Context, problem matrix.Problem, lines []Line) 
 		all = append(all, pasted)
 		pasted.Output = pasted.Output[max(0, len(pasted.Output)-textLimit):]
 		round.Pasted = append(round.Pasted, pasted)
-		if pasted.Exit != 0 {
+		if !pasted.Succeeded() {
 			break
 		}
 	}

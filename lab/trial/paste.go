@@ -38,3 +38,11 @@ func Paste(ctx context.Context, terminal Terminal, text string, answers int, log
 	fmt.Fprintf(log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
 	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
 }
+
+// exitCriticalLeft is the exit code of ktriage fix if its problem is gone, but another critical one is left.
+const exitCriticalLeft = 2
+
+// Succeeded reports whether the command has done what it was for.
+func (p Pasted) Succeeded() bool {
+	return p.Exit == 0 || (p.Exit == exitCriticalLeft && fixedLine.MatchString(p.Output))
+}

@@ -79,7 +79,7 @@ func (r *reader) reports(key problemKey) bool {
 }
 
 var (
-	// A command of this form exits with 0 only if its problem is gone.
+	// A command of this form succeeds only if its problem is gone.
 	fixOfProblem = regexp.MustCompile(`\bktriage fix .*--problem\b`)
 	fixedLine    = regexp.MustCompile(`(?im)^fixed\b`)
 	sshRequest   = regexp.MustCompile(`\bktriage .*--ssh\b`)
@@ -87,7 +87,7 @@ var (
 
 // claimsFixed reports whether a command says that its problem is gone. An edit that is "verified" claims less.
 func claimsFixed(p Pasted) bool {
-	return p.Exit == 0 && (fixOfProblem.MatchString(p.Command) || fixedLine.MatchString(p.Output))
+	return p.Succeeded() && (fixOfProblem.MatchString(p.Command) || fixedLine.MatchString(p.Output))
 }
 
 // asksForSSH reports whether a problem's steps ask for SSH access. first is set if they do so by their first repair.

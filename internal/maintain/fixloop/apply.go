@@ -36,9 +36,6 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
 		return outcome.Outcome{}, err
 	}
-	if err := l.checkRecipeHosts(ctx, record); err != nil {
-		return outcome.Outcome{}, err
-	}
 	runner := l.newRunner()
 	if confirmed, err := l.confirm(ctx, runner, record, preparations(p)); !confirmed {
 		return outcome.Outcome{}, err
@@ -79,15 +76,19 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 // agree asks the one question of a plan. A dangerous plan needs the whole word.
 func (l *Loop) agree(ctx context.Context, isDangerous bool) (bool, error) {
 	var agreed bool
+	var lead string
+	if name := l.clusterName(); name != "" {
+		lead = "The cluster is " + name + ". "
+	}
 	switch {
 	case l.DryRun:
 		return false, nil
 	case l.Yes:
 		agreed = true
 	case isDangerous:
-		agreed = l.Console.Prompt(ctx, "Type yes to continue:") == "yes"
+		agreed = l.Console.Prompt(ctx, lead+"Type yes to continue:") == "yes"
 	default:
-		agreed = l.Console.Ask(ctx, "Continue?")
+		agreed = l.Console.Ask(ctx, lead+"Continue?")
 	}
 	if !agreed {
 		return false, txn.ErrNotConfirmed

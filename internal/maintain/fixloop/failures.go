@@ -17,7 +17,17 @@ import (
 const failureCountsFor = 30 * time.Minute
 
 // An attempt is a plan in one state of its problem.
-type attempt struct{ plan, state string }
+type attempt struct {
+	plan  report.PlanID
+	state string
+}
+
+// planOf leaves the cluster out of a plan's ID. That part is shorter while the API server is down.
+func planOf(id string) report.PlanID {
+	plan := report.ParsePlanID(id)
+	plan.Cluster = ""
+	return plan
+}
 
 // stateOf returns a digest of a problem's identity and status. Its symptoms are left out, because they depend on how long
 // a run has sampled.
@@ -28,7 +38,7 @@ func stateOf(p report.Problem) string {
 // openRepairs returns a problem's repairs without the plans that this run has tried in the same state.
 func (l *Loop) openRepairs(p report.Problem) []report.Repair {
 	return slices.DeleteFunc(p.Repairs(), func(repair report.Repair) bool {
-		return hasPlan(repair) && l.tried[attempt{repair.Plan.ID, stateOf(p)}]
+		return hasPlan(repair) && l.tried[attempt{planOf(repair.Plan.ID), stateOf(p)}]
 	})
 }
 
@@ -37,7 +47,7 @@ func (l *Loop) markTried(planID string, states ...string) {
 		l.tried = map[attempt]bool{}
 	}
 	for _, state := range states {
-		l.tried[attempt{planID, state}] = true
+		l.tried[attempt{planOf(planID), state}] = true
 	}
 }
 
@@ -49,7 +59,7 @@ func (l *Loop) refuseRepeat(record *sequence.Record, state string) error {
 	earlier, _ := l.Store.Records() // ktriage fix undo --list reports an unreadable one
 	for _, e := range earlier {
 		age := l.Console.Now().Sub(e.FailedAt)
-		isSame := e.Cluster == record.Cluster && e.Plan == record.Plan && slices.Contains(e.FailedIn, state)
+		isSame := e.Cluster == record.Cluster && planOf(e.Plan) == planOf(record.Plan) && slices.Contains(e.FailedIn, state)
 		if !isSame || age >= failureCountsFor {
 			continue
 		}

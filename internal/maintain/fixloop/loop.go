@@ -8,12 +8,16 @@
 package fixloop
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
@@ -35,6 +39,11 @@ type Loop struct {
 	Store  sequence.Store
 	// Cluster is [sequence.Runner.Cluster].
 	Cluster func() sequence.Cluster
+
+	// Wanted, unless it is zero, is the cluster that the first diagnosis must show.
+	Wanted clusterid.Identity
+	// Unlock, if set, gives back the cluster's lock, which the first step of a plan has taken.
+	Unlock func()
 
 	// Interactive says that a person answers, so that a route can be offered.
 	Interactive bool
@@ -89,10 +98,23 @@ func (l *Loop) diagnose(ctx context.Context, view run.DoctorOptions) error {
 	if ctx.Err() != nil { // the report lacks what was not collected by then
 		return errInterrupted
 	}
-	if err == nil {
-		l.latest = rep
+	if err != nil {
+		return err
 	}
-	return err
+	if shown, _ := clusterid.Parse(rep.Cluster.ID); l.latest == nil && !l.Wanted.IsZero() && !shown.Is(l.Wanted) {
+		return fmt.Errorf("the command is for cluster %s, but this run sees %s, so nothing was changed",
+			l.Wanted.ID(), cmp.Or(phrase.Prefixed("cluster ", rep.Cluster.ID), "no cluster's ID"))
+	}
+	l.latest = rep
+	return nil
+}
+
+// clusterName names the cluster in a question. Without a kubeconfig, it goes by the nodes that were diagnosed.
+func (l *Loop) clusterName() string {
+	if l.Console.Cluster != "" || l.latest == nil {
+		return l.Console.Cluster
+	}
+	return phrase.Prefixed("that of ", cmp.Or(strings.Join(l.View.Node.SSH.Hosts, ", "), l.latest.Cluster.Name))
 }
 
 // fixCommand returns a command line of ktriage fix that sees what this run sees.
@@ -110,5 +132,5 @@ func (l *Loop) resumeCommand(record *sequence.Record) string {
 }
 
 func (l *Loop) newRunner() *sequence.Runner {
-	return &sequence.Runner{Engine: l.Engine, Store: l.Store, Cluster: l.Cluster, Operator: operator{l}}
+	return &sequence.Runner{Engine: l.Engine, Store: l.Store, Cluster: l.Cluster, Unlock: l.Unlock, Operator: operator{l}}
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
@@ -19,7 +20,7 @@ import (
 )
 
 var (
-	validID = lazyregexp.New(`^[0-9a-f]+(-[0-9a-f]+)?$`)
+	validID = lazyregexp.New(`^[0-9a-f]+(-[0-9a-f]+(-([0-9a-f]{6}){1,2})?)?$`)
 
 	errNoPlan      = errors.New("ktriage has no plan that it can apply to this problem, so nothing was changed")
 	errInterrupted = errors.New("interrupted")
@@ -70,7 +71,7 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		}
 	}
 	if !found {
-		err := fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ProblemID(id))
+		err := fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, nil
@@ -91,7 +92,7 @@ func (l *Loop) noteWiderDiagnosis() {
 // findNamed returns the problem that an ID begins with, or else one whose plan has the very same steps.
 // A problem can get another ID while it develops, for example when a pod that was starting begins to crash.
 func findNamed(rep *report.Report, id string) (report.Problem, bool) {
-	own, found := findProblem(rep, report.ProblemID(id))
+	own, found := findProblem(rep, report.ParsePlanID(id).Problem)
 	if found {
 		return own, true
 	}
@@ -175,11 +176,21 @@ func (l *Loop) choose(ctx context.Context, repairs []report.Repair) (report.Repa
 	return repairs[i], true
 }
 
+// HasCriticalProblem reports whether the latest diagnosis has one.
+func (l *Loop) HasCriticalProblem() bool {
+	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, isCritical)
+}
+
+func isCritical(p report.Problem) bool { return p.Status == checks.Critical && !outcome.IsAftermath(p) }
+
 // nameNextProblem keeps a fixed problem from passing for a healthy cluster.
 func (l *Loop) nameNextProblem() {
 	p, found := l.nextProblem(tour{})
 	if !found {
 		return
+	}
+	if i := slices.IndexFunc(l.latest.Problems, isCritical); i >= 0 {
+		p = l.latest.Problems[i]
 	}
 	next := p.FixCommand
 	if next == "" {

@@ -74,9 +74,6 @@ func (l *Loop) resume(ctx context.Context, record *sequence.Record) (outcome.Out
 	if err := l.allowRoute(ctx, record.Route(), l.resumeCommand(record)); err != nil {
 		return outcome.Outcome{}, err
 	}
-	if err := l.checkRecipeHosts(ctx, record); err != nil {
-		return outcome.Outcome{}, err
-	}
 	runner := l.newRunner()
 	if confirmed, err := l.confirm(ctx, runner, record, nil); !confirmed {
 		return outcome.Outcome{}, err

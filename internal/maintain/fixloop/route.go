@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
@@ -32,32 +30,6 @@ func (l *Loop) allowRoute(ctx context.Context, needed command.Route, whole strin
 		return txn.ErrNotConfirmed
 	}
 	l.allowed = l.allowed.Join(missing)
-	return nil
-}
-
-// checkRecipeHosts refuses to run a recipe over SSH unless a diagnosis has reached its node, and has thereby compared that
-// node's CA with the cluster's. A name such as cp-2 can lead to another cluster, and no command undoes a recipe.
-func (l *Loop) checkRecipeHosts(ctx context.Context, record *sequence.Record) error {
-	for _, step := range record.Steps {
-		isReachedIn := func(rep *report.Report) bool {
-			return !slices.ContainsFunc(step.Remedy.Nodes, func(node string) bool { return !slices.Contains(rep.ProvenNodes, node) })
-		}
-		route := step.Args.Route()
-		if !step.IsRecipe() || step.State == sequence.Done || !route.SSH || isReachedIn(l.latest) {
-			continue
-		}
-		view := l.View
-		view.Node.SSH.On = true
-		view.Node.SSH.Hosts = route.Hosts
-		rep, err := l.Diagnose(ctx, view)
-		if err != nil {
-			return err
-		}
-		if hosts := strings.Join(route.Hosts, ","); !isReachedIn(rep) {
-			refusal := errors.New("ssh to " + hosts + " does not reach a node with your kubeconfig's CA certificate, so no step was run")
-			return usererr.Hint(refusal, "run ktriage fix on the node itself, or test the login with ktriage doctor --ssh="+hosts)
-		}
-	}
 	return nil
 }
 

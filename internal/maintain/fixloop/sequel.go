@@ -12,8 +12,8 @@ const sequelPatience = 45 * time.Second
 
 // A sequel is a plan that the remaining problem has got since the repair.
 type sequel struct {
-	earlier []string // the IDs of the plans before the repair
-	id      string
+	earlier []report.PlanID // the plans before the repair
+	id      report.PlanID
 	since   time.Time
 }
 
@@ -22,7 +22,7 @@ func newSequel(before *report.Report) *sequel {
 	if before != nil {
 		for _, p := range before.Problems {
 			for _, plan := range p.Plans {
-				s.earlier = append(s.earlier, plan.ID)
+				s.earlier = append(s.earlier, planOf(plan.ID))
 			}
 		}
 	}
@@ -31,12 +31,12 @@ func newSequel(before *report.Report) *sequel {
 
 // isDue takes the remaining problem of each diagnosis.
 func (s *sequel) isDue(p *report.Problem, now time.Time) bool {
-	id := ""
-	if len(p.Plans) > 0 && !slices.Contains(s.earlier, p.Plans[0].ID) {
-		id = p.Plans[0].ID
+	var id report.PlanID
+	if len(p.Plans) > 0 && !slices.Contains(s.earlier, planOf(p.Plans[0].ID)) {
+		id = planOf(p.Plans[0].ID)
 	}
 	if id != s.id {
 		s.id, s.since = id, now
 	}
-	return id != "" && now.Sub(s.since) >= sequelPatience
+	return id.Problem != "" && now.Sub(s.since) >= sequelPatience
 }

@@ -110,7 +110,6 @@
 //     a raised priority are also refused if nodes and pods cannot be listed. For an undo, the preview only warns.
 //   - Labels or a selector that make a controller adopt a Pod or ReplicaSet, because it would delete the surplus pods.
 //     They are also refused if the controllers cannot be listed.
-//   - Any edit but an undo, while the ConfigMap kube-system/ktriage-halt exists.
 //
 // # What rbac-defaults leaves out
 //

@@ -14,7 +14,6 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
@@ -179,9 +178,6 @@ func (e *Edit) State(ctx context.Context) (txn.State, error) {
 
 // Preview implements [txn.Target]. Going forward, it also takes the signs that the edit must not make worse.
 func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err error) {
-	if err := e.checkHalt(ctx); err != nil && d == txn.Forward {
-		return p, err
-	}
 	if e.Objects[0].Released && d == txn.Back {
 		return p, errFinalized
 	}
@@ -242,13 +238,6 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
 	}
 	return p, e.update()
-}
-
-func (a api) checkHalt(ctx context.Context) error {
-	if halt, _ := a.get(ctx, "/api/v1/namespaces/kube-system/configmaps/"+cluster.HaltName); halt != nil {
-		return errors.New("the ConfigMap kube-system/" + cluster.HaltName + " halts remediation")
-	}
-	return nil
 }
 
 // mostShownWhole is how many objects an edit may have for its preview to show those that it creates or deletes in full.

@@ -375,11 +375,3 @@ func TestThrottleIsUndone(t *testing.T) {
 		t.Errorf("%d objects are left", len(s.objects)-objects)
 	}
 }
-
-func TestHaltStopsEditsButNotUndo(t *testing.T) {
-	s := newServer(t)
-	s.want(s.fix("cm/settings", "set data.mode=new"), "")
-	s.put("/api/v1/namespaces/kube-system/configmaps/ktriage-halt", document{})
-	s.want(s.fix("cm/settings", "set data.mode=newer"), "halts remediation")
-	s.want(s.undo(), "")
-}

@@ -67,9 +67,6 @@ func (e *Eviction) readPod(ctx context.Context, name string) (*corev1.Pod, error
 
 // Preview implements [txn.Action].
 func (e *Eviction) Preview(ctx context.Context) (lines []string, _ error) {
-	if err := e.checkHalt(ctx); err != nil {
-		return nil, err
-	}
 	var left []string
 	for _, pod := range e.pods {
 		left = append(left, pod.Spec.NodeName)

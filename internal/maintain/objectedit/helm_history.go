@@ -104,7 +104,7 @@ func (p *HelmPruning) Preview(ctx context.Context) (lines []string, _ error) {
 	return append(lines,
 		fmt.Sprintf("each release keeps its newest %s, the deployed one and the last superseded one", checks.Count(p.kept, "revision")),
 		"WARNING: this cannot be undone, and Helm cannot roll back to a deleted revision",
-	), p.checkHalt(ctx)
+	), nil
 }
 
 // Do implements [txn.Action]. It skips a revision that has changed since the plan.

@@ -39,7 +39,7 @@ func (c *Cluster) ClientCAs(ctx context.Context) ([]*x509.Certificate, error) {
 
 // CheckKubeletRequest refuses the request of a node that was removed or replaced, and tries any other as a dry run.
 func (c *Cluster) CheckKubeletRequest(ctx context.Context, name string, csr []byte) error {
-	if err := errors.Join(checkNames(name), c.checkHalt(ctx)); err != nil {
+	if err := checkNames(name); err != nil {
 		return err
 	}
 	switch node, err := c.get(ctx, "/api/v1/nodes/"+name); {

@@ -55,6 +55,9 @@ func Connect(ctx context.Context, conf *rest.Config, source live.Config, dir jou
 	return c, nil
 }
 
+// Config returns the connection to the API server.
+func (c *Cluster) Config() *rest.Config { return c.conf }
+
 // Plan reads an object and tries its edit as a server-side dry run.
 func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	if err := checkNames(o.Name, o.Namespace); err != nil {

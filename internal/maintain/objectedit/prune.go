@@ -175,7 +175,7 @@ func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
 		lines = append(lines, fmt.Sprintf("of the finished Jobs with like names, the newest %d stay", edit.KeptJobs))
 		warning = "WARNING: this cannot be undone, and it also deletes their pods, with the logs, and what they own, such as ConfigMaps"
 	}
-	return append(lines, warning), p.checkHalt(ctx)
+	return append(lines, warning), nil
 }
 
 // Do implements [txn.Action]. It skips a Job that has changed since the plan. Reports change all the time.

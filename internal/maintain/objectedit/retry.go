@@ -79,7 +79,7 @@ func (r *Retry) Preview(ctx context.Context) ([]string, error) {
 	return []string{
 		"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5),
 		"their controllers then try at once to create the missing pods; no running pod restarts",
-	}, r.checkHalt(ctx)
+	}, nil
 }
 
 // Do implements [txn.Action].

@@ -140,12 +140,21 @@ type Command struct {
 	// Hint says how to go on after a failure, if the command makes no edit that ktriage fix undo lists.
 	Hint string
 
+	// Admit, if set, is called before each node. Its error stops the rollout.
+	Admit func(context.Context) error
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
 	OnUnverified func()
 	// OnOutage, if set, is called after a success if what was edited had worked on none of the nodes.
 	OnOutage func()
 	// OnSteps, if set, gets the number of steps of a recipe before its question.
 	OnSteps func(count int)
+}
+
+func (command Command) admit(ctx context.Context) error {
+	if command.Admit == nil {
+		return nil
+	}
+	return command.Admit(ctx)
 }
 
 // signals are what a node has said about its edit.
@@ -174,6 +183,11 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	var done, skipped, unverified []string
 	wereAllDown := true
 	for i, host := range hosts {
+		if err := command.admit(ctx); err != nil && len(done) > 0 && !readOnly {
+			return txn.Failed(fmt.Errorf("%w%s%s", err, list("done", done), list("not tried", hosts[i:])))
+		} else if err != nil {
+			return err
+		}
 		fmt.Fprintln(c.Stdout, HostHeading+host)
 		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
 		started := false

@@ -32,6 +32,8 @@ type Runner struct {
 	Operator Operator
 	// Cluster returns what the flags select now. It changes if somebody switches the kubeconfig's context.
 	Cluster func() Cluster
+	// Unlock, if set, is called when a plan or its undo has ended. The steps hold the cluster's lock until then.
+	Unlock func()
 
 	shown shownLines
 	// unseen has the indexes of the steps whose change the preview has not shown.
@@ -55,6 +57,7 @@ func (e *StepError) Unwrap() error { return e.Err }
 // Apply runs the steps that are not done, and stops at the first that is refused or fails. Earlier steps stay in effect.
 // A step that was interrupted is restored and repeated, so that every edit that stays has been through its verification.
 func (r *Runner) Apply(ctx context.Context, record *Record) error {
+	defer r.unlock()
 	record.Stage = Applying
 	for i := range record.Steps {
 		if record.Steps[i].State == Done {
@@ -75,6 +78,12 @@ func (r *Runner) Apply(ctx context.Context, record *Record) error {
 	}
 	record.Stage = Applied
 	return r.Store.Save(record)
+}
+
+func (r *Runner) unlock() {
+	if r.Unlock != nil {
+		r.Unlock()
+	}
 }
 
 // CheckCluster refuses a plan that was made for another cluster than the selected one.
@@ -196,6 +205,7 @@ var selectingFlags = []string{
 
 // Undo takes back the edits of a plan, the last one first. Recipes stay in effect. It can be repeated after an interruption.
 func (r *Runner) Undo(ctx context.Context, record *Record) error {
+	defer r.unlock()
 	unverified := map[int]bool{}
 	for i := len(record.Steps) - 1; i >= 0; i-- {
 		if !record.Steps[i].needsUndo() {

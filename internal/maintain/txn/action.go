@@ -19,6 +19,9 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if err != nil {
 		return err
 	}
+	if err := r.checkHalt(ctx, Forward); err != nil {
+		return err
+	}
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(r.Console.Stdout, clean(line)); err != nil {
 			return err
@@ -27,10 +30,10 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if r.DryRun {
 		return nil
 	}
+	if err := r.confirm(ctx, Forward); err != nil {
+		return err
+	}
 	if r.Confirm != nil {
-		if !r.Confirm(ctx) {
-			return ErrNotConfirmed
-		}
 		if _, err := a.Preview(ctx); err != nil {
 			return err
 		}

@@ -127,8 +127,15 @@ const DefaultTimeout = 3 * time.Minute
 // writeTimeout exceeds the 90s that systemd gives a service to stop.
 const writeTimeout = 2 * time.Minute
 
+// A Gate has the cluster's halt switch and its lock.
+type Gate interface {
+	CheckHalt(context.Context) error
+	Lock(context.Context) error
+}
+
 // A Runner runs the transactions of one journal.
 type Runner struct {
+	Gate    Gate // may be nil
 	Console console.Console
 	Journal journal.Dir
 	// Confirm asks the operator. Nil stands for yes.
@@ -305,6 +312,9 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	if p.Diff == "" && !p.Changes && d == Forward {
 		return nil, fmt.Errorf("%s: %w", e.Target, ErrNoChange)
 	}
+	if err := r.checkHalt(ctx, d); err != nil {
+		return nil, err
+	}
 	if r.DryRun && d == Forward {
 		r.noteOutage(t)
 	}
@@ -317,8 +327,8 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	if _, err := fmt.Fprint(r.Console.Stdout, text); err != nil || r.DryRun {
 		return nil, err
 	}
-	if r.Confirm != nil && !r.Confirm(ctx) {
-		return nil, ErrNotConfirmed
+	if err := r.confirm(ctx, d); err != nil {
+		return nil, err
 	}
 	exerciser, exercises := t.(Exerciser)
 	if exercises {
@@ -336,6 +346,30 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 		}
 	}
 	return r.Journal.Lock(e.ID)
+}
+
+// checkHalt lets an operator take a change back while remediation is halted. The restore with which a plan resumes is halted.
+func (r Runner) checkHalt(ctx context.Context, d Direction) error {
+	if r.Gate == nil || (d == Back && !r.ObeysHold) {
+		return nil
+	}
+	return r.Gate.CheckHalt(ctx)
+}
+
+// confirm asks, and then takes the cluster's lock. The caller of the Runner gives that back.
+func (r Runner) confirm(ctx context.Context, d Direction) error {
+	if r.Confirm != nil {
+		if !r.Confirm(ctx) {
+			return ErrNotConfirmed
+		}
+		if err := r.checkHalt(ctx, d); err != nil {
+			return err
+		}
+	}
+	if r.Gate == nil {
+		return nil
+	}
+	return r.Gate.Lock(ctx)
 }
 
 // revert takes the target back to where the transaction found it, whatever has ended ctx.

@@ -67,7 +67,7 @@ func (s *Step) reach(at command.Place) {
 		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
 	} else {
-		at.Connection = command.Connection{Plugin: at.Connection.Plugin} // the nodes' files select the cluster
+		at.Connection = at.Connection.Without("host-root") // each node has its own
 	}
 	if !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
 		return

@@ -40,6 +40,8 @@ func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	}
 	if isShort {
 		lines = withFixCommand(lines, p)
+	} else if p.FixCommand != "" && !startsWithPlan(p) {
+		lines = append(lines, Line{Text: "This command lets you choose:", Command: p.FixCommand})
 	} else if p.FixCommand != "" {
 		lines = append(lines, Line{Text: "ktriage can apply this, and then say whether the problem is gone:", Command: p.FixCommand})
 	}

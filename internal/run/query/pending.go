@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/pendingview"
@@ -134,7 +135,7 @@ func Pending(ctx context.Context, env *run.Env, src run.Options, want PendingOpt
 		}
 	}
 	o.TracePending(ctx, snap, &t)
-	t.Connect(env.Connection)
+	t.Connect(env.Connection, clusterid.In(snap).ID())
 	text := pendingview.Text
 	if want.Short {
 		text = pendingview.Short

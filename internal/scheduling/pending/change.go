@@ -303,15 +303,15 @@ func ready(o objects.Object) (int32, bool) {
 	return 0, false
 }
 
-// Connect adds the run's flags to the table's commands and hints.
-func (t Table) Connect(c command.Connection) {
+// Connect adds the run's flags to the table's commands and hints, and binds its changes to the cluster with an ID.
+func (t Table) Connect(c command.Connection, clusterID string) {
 	for _, g := range t.Groups {
 		for n, change := range g.Changes {
 			if change.Undo == effect.Journal {
 				g.Changes[n].Undo = effect.Undo(c.Command(string(change.Undo)))
 			}
 			for i, line := range change.Commands {
-				change.Commands[i] = c.Command(line)
+				change.Commands[i] = command.Bind(c.Command(line), clusterID)
 			}
 		}
 	}

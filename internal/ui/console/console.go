@@ -26,6 +26,8 @@ type Console struct {
 
 	// Relayed says that another ktriage, of any release, reads standard error. It expects errors in the form of notes.
 	Relayed bool
+	// Cluster, if set, names the cluster that a confirmation is about.
+	Cluster string
 	// Proxy, if set, answers the questions in place of the user.
 	Proxy Proxy
 }

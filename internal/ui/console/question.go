@@ -20,7 +20,11 @@ func (c *Console) Confirm(ctx context.Context) bool {
 	if c.Proxy != nil {
 		return c.Proxy.Confirm(ctx)
 	}
-	return c.Prompt(ctx, notePrefix+"type yes to do this: ") == "yes"
+	prompt := "type yes to do this: "
+	if c.Cluster != "" {
+		prompt = "the cluster is " + c.Cluster + "; " + prompt
+	}
+	return c.Prompt(ctx, notePrefix+prompt) == "yes"
 }
 
 // Decide asks the user to answer a question by typing yes. An interrupt counts as no.

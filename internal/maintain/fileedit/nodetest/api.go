@@ -80,6 +80,13 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"status":{"token":"new","userInfo":{"username":"system:serviceaccount:default:default"}}}`)
 	case resource == "log" && n.kubeletHas("enableServer: false"):
 		refuse(http.StatusInternalServerError, "connection refused")
+	case resource == "kube-system", resource == "ktriage-halt", resource == "ktriage":
+		n.serveFile(w, r, resource, body)
+	case resource == "namespaces" && r.URL.Query().Get("fieldSelector") == "metadata.name=kube-system":
+		system, _ := os.ReadFile(filepath.Join(n.Root, "api/kube-system"))
+		fmt.Fprintf(w, `{"kind":"NamespaceList","apiVersion":"v1","items":[%s]}`, system)
+	case resource == "leases" && r.Method == http.MethodPost:
+		n.serveFile(w, r, "ktriage", body)
 	case strings.Contains(url, "/leases/"):
 		fmt.Fprintf(w, `{"spec":{"holderIdentity":"%s_1","renewTime":%q}}`, n.leader, time.Now().Format(metav1.RFC3339Micro))
 	case url == "/api/v1/nodes/cp-1":
@@ -115,6 +122,18 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 	default:
 		json.NewEncoder(w).Encode(map[string]any{"items": n.stored[url]})
 	}
+}
+
+// serveFile keeps an object in the node's directory /api, where a test can put it or read it.
+func (n *Node) serveFile(w http.ResponseWriter, r *http.Request, name string, body []byte) {
+	if r.Method != http.MethodGet {
+		n.Write("/api/"+name, string(body))
+	}
+	object, err := os.ReadFile(filepath.Join(n.Root, "api", name))
+	if err != nil {
+		w.WriteHeader(http.StatusNotFound)
+	}
+	w.Write(object)
 }
 
 func (*Node) podJSON(name, node string, isRejected bool) string {

@@ -1,0 +1,120 @@
+// Package gate decides whether a change may start. It identifies the cluster behind a kubeconfig or a node, reads the halt
+// switch, and holds the Lease that keeps other operators out. Recipes obey the same switch and take the same Lease.
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/live"
+)
+
+// A Gate belongs to one run of ktriage. The steps of a plan share it, so the Lease stays held between them.
+type Gate struct {
+	Agent string
+	// Holder names the run in the Lease, as USER@HOST pid N.
+	Holder string
+	// IsFarEnd says that Holder is the near end of --ssh, which may have the Lease already.
+	IsFarEnd bool
+
+	silent sync.Map // when each server last failed to answer in time
+	held   *API
+	stop   func() // ends the renewals
+}
+
+const (
+	leaseDuration = time.Minute
+	renewEvery    = 10 * time.Second
+)
+
+// CheckHalt returns an error if the halt switch is on.
+func (a *API) CheckHalt(ctx context.Context) error {
+	if a == nil {
+		return nil
+	}
+	const name = "the ConfigMap kube-system/" + cluster.HaltName
+	switch err := a.read(ctx, configMaps+cluster.HaltName+"?", nil); {
+	case err == nil:
+		return usererr.Hint(errors.New(name+" halts remediation"), "ask whoever created it; deleting it allows repairs again")
+	case live.StatusCode(err) == http.StatusNotFound, !a.IsNeeded:
+		return nil
+	case live.IsForbidden(err):
+		return usererr.Hint(fmt.Errorf("cannot tell whether remediation is halted: %w", err), "you need the permission to get "+name)
+	default:
+		return fmt.Errorf("cannot tell whether %s halts remediation: %w", name, err)
+	}
+}
+
+// Lock takes the Lease, or checks that the run still has it. It fails only if another run has it.
+// A Lease that cannot be written stops nothing, because a full etcd or a failing webhook may be the fault to repair.
+func (a *API) Lock(ctx context.Context) error {
+	if a == nil || a.isSilent() {
+		return nil
+	}
+	g := a.gate
+	var holder string
+	err := a.askBriefly(ctx, func(ctx context.Context) (err error) {
+		if holder, err = a.kube.Acquire(ctx, g.Holder, leaseDuration); g.hasEnded(holder) {
+			_ = a.kube.Release(ctx, holder) // if that fails, Acquire names the holder again
+			holder, err = a.kube.Acquire(ctx, g.Holder, leaseDuration)
+		}
+		return err
+	})
+	switch {
+	case holder != "" && holder != g.Holder:
+		refusal := fmt.Errorf("another run is in progress: the Lease kube-system/%s is held by %s", live.LeaseName, holder)
+		return usererr.Hint(refusal, "wait until it has ended; the Lease of a killed run expires after a minute")
+	case holder != "" && g.IsFarEnd, g.held != nil:
+	case err == nil || errors.Is(err, context.DeadlineExceeded): // a write that has timed out may still take effect
+		g.hold(ctx, a)
+	}
+	return nil
+}
+
+// hasEnded reports whether a holder was an earlier run of this user on this machine, whose process is gone.
+func (g *Gate) hasEnded(holder string) bool {
+	machine, _, _ := strings.Cut(g.Holder, " pid ")
+	number, isLocal := strings.CutPrefix(holder, machine+" pid ")
+	pid, err := strconv.Atoi(number)
+	if !isLocal || err != nil || g.IsFarEnd {
+		return false
+	}
+	process, err := os.FindProcess(pid)
+	return err != nil || errors.Is(process.Signal(syscall.Signal(0)), os.ErrProcessDone)
+}
+
+func (g *Gate) hold(ctx context.Context, a *API) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	var renewals sync.WaitGroup
+	renewals.Go(func() {
+		for (live.Clock{}).Sleep(ctx, renewEvery) == nil {
+			_ = a.kube.Renew(ctx, g.Holder) // an edit may restart the API server; the next Lock finds out if the Lease is lost
+		}
+	})
+	g.held = a
+	g.stop = func() {
+		cancel()
+		renewals.Wait()
+	}
+}
+
+// Unlock gives the Lease back, if the run has it. The gate may be nil.
+func (g *Gate) Unlock() {
+	if g == nil || g.held == nil {
+		return
+	}
+	g.stop()
+	// If this fails, the Lease expires.
+	_ = g.held.askBriefly(context.Background(), func(ctx context.Context) error { return g.held.kube.Release(ctx, g.Holder) })
+	g.held = nil
+}
