@@ -22,7 +22,7 @@ import (
 // None of them changes what a step does to the cluster.
 var passedToSteps = []string{
 	"config", "state-dir", "verbose", "request-timeout", "max-qps", "max-in-flight", "node-name", "etcd-password", "timeout",
-	"max-stall", "settle", "settle-timeout", "allow-single-member", "allow-down", "quota-backend-bytes",
+	"max-stall", "settle", "settle-timeout", "allow-single-member", "allow-down", "quota-backend-bytes", "continue-unverified",
 }
 
 // unattendedStall limits the pause of a recipe that nobody has previewed.

@@ -50,8 +50,8 @@ func (o operator) Reconfirm(ctx context.Context, preview string) bool {
 }
 
 func (o operator) Decide(ctx context.Context, question string) bool {
-	if o.ContinueUnverified || !o.Interactive {
-		return o.ContinueUnverified
+	if !o.Interactive {
+		return false
 	}
 	o.Console.EraseProgress()
 	return o.Console.Ask(ctx, layout.Capitalize(question))

@@ -21,7 +21,7 @@ type Operator interface {
 	Show(text string)
 	// Reconfirm asks again, because a step would do something that the plan's preview has not shown.
 	Reconfirm(ctx context.Context, preview string) bool
-	// Decide asks whether to go on after an edit that was not verified.
+	// Decide asks whether to take a risk, such as going on after an edit that was not verified.
 	Decide(ctx context.Context, question string) bool
 }
 
@@ -34,6 +34,8 @@ type Runner struct {
 	Cluster func() Cluster
 	// Unlock, if set, is called when a plan or its undo has ended. The steps hold the cluster's lock until then.
 	Unlock func()
+	// ContinueUnverified goes on to other nodes after an edit that was not verified, without a question.
+	ContinueUnverified bool
 
 	shown shownLines
 	// unseen has the indexes of the steps whose change the preview has not shown.
@@ -122,7 +124,7 @@ func (r *Runner) mayFollowUnverified(ctx context.Context, record *Record, i int,
 			continue
 		}
 		question := fmt.Sprintf("step %d is not verified; go on to %s all the same?", n+1, strings.Join(nodes, ", "))
-		if !r.Operator.Decide(ctx, question) {
+		if !r.ContinueUnverified && !r.Operator.Decide(ctx, question) {
 			return fmt.Errorf("step %d is not verified, so no other node was changed", n+1)
 		}
 		break

@@ -72,10 +72,14 @@ func must(t testing.TB, err error) {
 // up creates a cluster for one test, beside the default lab's directory. A failed test leaves its logs there.
 func up(t testing.TB, o kubeadm.Options) *kubeadm.Lab {
 	t.Helper()
+	return upIn(t, kubeadm.DefaultDir()+"-test", o)
+}
+
+func upIn(t testing.TB, dir string, o kubeadm.Options) *kubeadm.Lab {
+	t.Helper()
 	if o.Ktriage = os.Getenv("KTRIAGE_BIN"); o.Ktriage == "" {
 		t.Fatal("KTRIAGE_BIN does not name the ktriage to test")
 	}
-	dir := kubeadm.DefaultDir() + "-test"
 	t.Cleanup(func() {
 		if *resume && t.Failed() {
 			t.Logf("the cluster stays in %s", dir)
