@@ -53,6 +53,7 @@ archives:
       - {src: LICENSE, info: *owned}
       - {src: cmd/ktriage/kodata/LICENSES.txt, strip_parent: true, info: *owned}
       - {src: README.md, info: *owned}
+      - {src: CHANGELOG.md, info: *owned}
       - {src: docs/skills/ktriage/SKILL.md, info: *owned}
       - {src: "bin/release/completions/*", dst: completions, info: *owned}
       - {src: "bin/release/man/*", dst: man, info: *owned}

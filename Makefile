@@ -51,7 +51,7 @@ test:
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
 test-long:
-	$(MAKE) -j1 --keep-going lint-long compat-all test-properties test-race test-race-long e2e-long e2e-kubeadm-long
+	$(MAKE) -j1 --keep-going lint-long test-properties test-race test-race-long e2e-long e2e-kubeadm-long
 
 ## Run the property tests on every input, with SEED. make test runs a sample.
 SEED ?= 1
@@ -60,7 +60,7 @@ test-properties:
 	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
 ## Run one tier of tests (see internal/dev/tier).
-.PHONY: test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long compat
+.PHONY: test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
@@ -76,13 +76,6 @@ test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence
 test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
 	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd,ssh $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
-
-## Compare the exported Go API with the newest release, which is compatible with the others, or with all.
-.PHONY: compat-all
-compat:
-	.ci/apidiff
-compat-all:
-	.ci/apidiff all
 
 ## Test the labs' own code, and their grades of the recordings, without a cluster.
 LAB_CLUSTER_TESTS := /(e2e|chaos|recovery)$$

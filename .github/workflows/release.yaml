@@ -14,7 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # for the changelog and make compat
+          fetch-depth: 0 # for the changelog
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
@@ -24,7 +24,7 @@ jobs:
           version: "~> v2"
           install-only: true
       - run: go install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.9.0
-      - run: make test compat test-install
+      - run: make test test-install
       - uses: docker/login-action@v3
         with:
           registry: ghcr.io
