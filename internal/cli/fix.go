@@ -42,7 +42,7 @@ Exit codes: 0 fixed, done or nothing to do, 2 a critical problem is left,
 3 cannot tell, 4 refused with nothing changed, 5 not fixed or stopped partway,
 64 usage error.`,
 		Example: `  ktriage fix
-  ktriage fix --problem 1c0ffee5-4f2a9c
+  ktriage fix --problem 1c0ffee5-4f2a9c-9e1b7a03c4d2
   ktriage fix etcd-defrag
   ktriage fix etcd-defrag --yes --max-stall 10s --min-interval 20h`,
 		Args: func(cmd *cobra.Command, args []string) error {
