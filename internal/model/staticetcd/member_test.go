@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
 
 const manifest = `apiVersion: v1
@@ -40,6 +42,36 @@ func TestRejoin(t *testing.T) {
 	}
 }
 
+func TestRejoinKeepsCommentsAndLayout(t *testing.T) {
+	const commented = `# managed by hand
+metadata:
+  name: etcd
+spec:
+  containers:
+  - command:
+    - etcd
+    - --initial-cluster=a=http://a:2380 # from kubeadm init
+    # raised after the outage
+    - '--quota-backend-bytes=8589934592'
+    startupProbe:
+      failureThreshold: 24 # slow disk
+`
+	want := strings.NewReplacer(
+		"  name: etcd\n", "  name: etcd\n  annotations:\n    "+unfinished.StampAnnotation+": now\n",
+		"a:2380", "a:2380,b=http://b:2380",
+		"592'\n", "592'\n    - '--initial-cluster-state=existing'\n",
+		": 24", ": 61",
+	).Replace(commented)
+	got, err := Rejoin([]byte(commented), "a=http://a:2380,b=http://b:2380", "now", 10*time.Minute)
+	if err != nil || string(got) != want {
+		t.Errorf("got %v and\n%s\nwant\n%s", err, got, want)
+	}
+	anchored := strings.Replace(commented, "name: etcd", "name: &name etcd", 1)
+	if got, err := Rejoin([]byte(anchored), "a=http://a:2380", "now", 0); err != nil || StampOf(got) != "now" {
+		t.Errorf("with an anchor: got %v and\n%s", err, got)
+	}
+}
+
 func TestParseRejects(t *testing.T) {
 	for _, tt := range []struct{ old, new, want string }{
 		{"[etcd,", "[etcd, --force-new-cluster,", "--force-new-cluster"},
@@ -60,9 +92,9 @@ func TestParseRejects(t *testing.T) {
 
 func TestRejoinLetsTheLearnerCopy(t *testing.T) {
 	for probe, want := range map[string]string{
-		"{periodSeconds: 10, failureThreshold: 24}":  "failureThreshold: 61\n",
-		"{periodSeconds: 10, failureThreshold: 100}": "failureThreshold: 100\n",
-		"{periodSeconds: 2}":                         "failureThreshold: 301\n",
+		"{periodSeconds: 10, failureThreshold: 24}":  "failureThreshold: 61}",
+		"{periodSeconds: 10, failureThreshold: 100}": "failureThreshold: 100}",
+		"{periodSeconds: 2}":                         "failureThreshold: 301}",
 	} {
 		out, err := Rejoin([]byte(strings.Replace(manifest, "image: etcd", "image: etcd\n    startupProbe: "+probe, 1)), "", "now", 10*time.Minute)
 		if err != nil || !strings.Contains(string(out), want) {

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
+	"github.com/ktriage/ktriage/internal/edit/splice"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 )
@@ -25,23 +27,20 @@ func StampOf(manifest []byte) string {
 }
 
 // Rejoin returns the manifest with the flags by which an empty member joins a
-// running cluster. It keeps every other field, including ones it does not know.
+// running cluster. It keeps every other field, and the comments and layout.
 // The stamp changes the pod's UID, so the new member does not inherit the old one's
 // CrashLoopBackOff. The startup probe is extended to allow at least copyTime.
 func Rejoin(manifest []byte, initialCluster, stamp string, copyTime time.Duration) ([]byte, error) {
 	var pod map[string]any
-	if err := yaml.Unmarshal(manifest, &pod); err != nil {
+	if err := utilyaml.Unmarshal(manifest, &pod); err != nil { // it decodes integers as int64, as splice does
 		return nil, err
 	}
 	container, err := etcdContainer(pod)
 	if err != nil {
 		return nil, err
 	}
-	program, _, _ := unstructured.NestedStringSlice(container, "command")
-	args, _, _ := unstructured.NestedStringSlice(container, "args")
-	delete(container, "args")
-	container["command"] = append(cmdline.Without(slices.Concat(program, args), "initial-cluster", "initial-cluster-state"),
-		"--initial-cluster="+initialCluster, "--initial-cluster-state=existing")
+	setFlag(container, "initial-cluster", initialCluster)
+	setFlag(container, "initial-cluster-state", "existing")
 	extendStartup(container, copyTime)
 	object := unstructured.Unstructured{Object: pod}
 	annotations := object.GetAnnotations()
@@ -50,7 +49,36 @@ func Rejoin(manifest []byte, initialCluster, stamp string, copyTime time.Duratio
 	}
 	annotations[unfinished.StampAnnotation] = stamp
 	object.SetAnnotations(annotations)
+	if spliced, err := splice.Rewrite(manifest, pod); err == nil {
+		return spliced, nil
+	}
+	// A layout that cannot be kept, such as one with YAML anchors, must not keep a removed member down.
 	return yaml.Marshal(pod)
+}
+
+// setFlag gives a flag one value. It replaces the flag's last occurrence in place, so that a comment beside it stays.
+func setFlag(container map[string]any, name, value string) {
+	program, _, _ := unstructured.NestedStringSlice(container, "command")
+	args, _, _ := unstructured.NestedStringSlice(container, "args")
+	words, argsFrom := slices.Concat(program, args), len(program)
+	replacement := []string{"--" + name + "=" + value}
+	for _, f := range slices.Backward(cmdline.Parse(words)) {
+		if f.Name != name {
+			continue
+		}
+		words = slices.Replace(words, f.From, f.To, replacement...)
+		if f.From < argsFrom {
+			argsFrom += len(replacement) - (min(f.To, argsFrom) - f.From)
+		}
+		replacement = nil
+	}
+	words = append(words, replacement...)
+	if len(args) == 0 {
+		argsFrom = len(words)
+	} else {
+		_ = unstructured.SetNestedStringSlice(container, words[argsFrom:], "args") // it fails only for a nested field
+	}
+	_ = unstructured.SetNestedStringSlice(container, words[:argsFrom], "command")
 }
 
 // extendStartup keeps the kubelet from killing a learner, which fails /readyz until it is promoted.
@@ -60,9 +88,9 @@ func extendStartup(container map[string]any, atLeast time.Duration) {
 	if !ok {
 		return
 	}
-	period, _ := probe["periodSeconds"].(float64)
-	threshold, _ := probe["failureThreshold"].(float64)
-	if need := int64(atLeast.Seconds()/cmp.Or(period, defaultPeriod)) + 1; need > int64(cmp.Or(threshold, defaultThreshold)) {
+	period, _ := probe["periodSeconds"].(int64)
+	threshold, _ := probe["failureThreshold"].(int64)
+	if need := int64(atLeast.Seconds())/cmp.Or(period, defaultPeriod) + 1; need > cmp.Or(threshold, defaultThreshold) {
 		probe["failureThreshold"] = need
 	}
 }
