@@ -49,18 +49,27 @@ func identifyFile(ctx context.Context, f *os.File) (db etcdfile.Identified, err 
 // IdentifyCopy is Identify for the database of a running etcd that takes few writes or none,
 // as without quorum. It reads a temporary copy, which has no name from the start.
 func IdentifyCopy(ctx context.Context, path string) (db etcdfile.Identified, err error) {
+	err = readCopy(ctx, path, func(f *os.File) (err error) {
+		db, err = identifyFile(ctx, f)
+		return err
+	})
+	return db, err
+}
+
+// readCopy calls read with a consistent copy of a locked database.
+func readCopy(ctx context.Context, path string, read func(*os.File) error) error {
 	from, err := os.Open(path)
 	if err != nil {
-		return db, err
+		return err
 	}
 	defer from.Close()
 	to, err := os.CreateTemp("", "ktriage-*.db")
 	if err != nil {
-		return db, err
+		return err
 	}
 	defer to.Close()
 	if err := os.Remove(to.Name()); err != nil {
-		return db, err
+		return err
 	}
 	// Every commit rewrites one of the two meta pages, and no page that they lead to
 	// changes before then. If the head is the same afterwards, the copy is consistent.
@@ -72,16 +81,16 @@ func IdentifyCopy(ctx context.Context, path string) (db etcdfile.Identified, err
 	const attempts = 3
 	for range attempts {
 		if _, err := io.Copy(io.NewOffsetWriter(to, 0), io.NewSectionReader(from, 0, math.MaxInt64)); err != nil {
-			return db, fmt.Errorf("copy the locked database: %w", err)
+			return fmt.Errorf("copy the locked database: %w", err)
 		}
 		if bytes.Equal(head(from), head(to)) {
-			return identifyFile(ctx, to)
+			return read(to)
 		}
 		if err := context.Cause(ctx); err != nil {
-			return db, err
+			return err
 		}
 	}
-	return db, errors.New("a running etcd keeps writing to it")
+	return errors.New("a running etcd keeps writing to it")
 }
 
 // identify matches keys by suffix, since --etcd-prefix may be anything.

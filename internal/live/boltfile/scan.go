@@ -26,6 +26,8 @@ const (
 
 // A scan summarises etcd's buckets. It knows keys by a 64-bit hash, so that millions fit in memory.
 type scan struct {
+	onCurrent func(key, value []byte) // if set, gets each current key, from the newest to the oldest
+
 	etcdfile.Summary
 	identity *etcdfile.Identified // nil unless it is wanted
 	recent   recent
@@ -164,6 +166,9 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		}
 		s.seen[hash] = history{}
 		s.addCurrent(key, value, int64(version))
+		if s.onCurrent != nil {
+			s.onCurrent(key, value)
+		}
 		if s.identity != nil {
 			identify(&s.identity.Identity, key, value, int64(revision))
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -115,7 +116,7 @@ func (c *componentConfigEdit) hazards(d txn.Direction) (h hazards) {
 	reader := c.before[c.Entry.Program]
 	if d == txn.Forward && c.before.role(c.Entry.Program) == host.APIServer && !reader.ok() {
 		h.checkRestart = func(ctx context.Context) error {
-			return c.checkStoreBeforeStart(ctx, c.node.storeOf(reader.pod))
+			return c.checkStoreBeforeStart(ctx, c.node.storeOf(reader.pod), safety.Data)
 		}
 	}
 	return h

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -53,7 +54,8 @@ func (r *restartEdit) checkPodComesBack(ctx context.Context, in part) error {
 	if in.pod.Role() != host.APIServer {
 		return nil
 	}
-	return r.checkStoreBeforeStart(ctx, r.node.storeOf(in.pod))
+	// The API server would connect to the same etcd without the restart.
+	return r.checkStoreBeforeStart(ctx, r.node.storeOf(in.pod), safety.Recoverable)
 }
 
 // checkKubeletCredentials refuses to restart a working kubelet whose kubeconfig has broken since it was loaded.

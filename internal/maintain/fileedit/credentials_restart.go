@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/pki"
+	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
 // planRestarts decides which parts must restart to load the new credentials, and which must work afterwards.
@@ -134,21 +135,30 @@ func (c *credentialsEdit) checkDataBeforeStart(ctx context.Context) (err error) 
 	}
 	server := c.before[string(host.APIServer)]
 	if slices.Contains(c.restarted, string(host.APIServer)) && server.pod != nil && !server.ok() {
-		err = errors.Join(err, c.checkStoreBeforeStart(ctx, c.readableStore(server.pod)))
+		// An own member that has a WAL does not start empty, and it cannot be replaced before its certificates are valid.
+		cost, member := safety.Data, c.before[string(host.Etcd)].pod
+		if storesIn(server.pod, member) && c.node.checkEtcdStart(member) == nil {
+			cost = safety.Recoverable
+		}
+		err = errors.Join(err, c.checkStoreBeforeStart(ctx, c.readableStore(server.pod), cost))
 	}
 	return err
 }
 
-// readableStore returns the API server's store. If the edit repairs its client certificate, the store is read with
-// that of etcd's health check.
+// readableStore returns the API server's store, with the client certificate that the edit writes.
 func (c *credentialsEdit) readableStore(apiServer *content.Pod) store {
-	n := c.node
-	s := n.storeOf(apiServer)
-	all := pki.Credentials(n.found)
-	other := all[slices.IndexFunc(all, func(leaf pki.Credential) bool { return leaf.Name == pki.EtcdHealthcheck })]
-	if c.writes(apiServer.OnNode(apiServer.Flag("etcd-certfile"))) && n.root.Exists(other.Path) {
-		s.tls.CertFile = n.resolve(other.Path)
-		s.tls.KeyFile = n.resolve(other.KeyPath)
+	s := c.node.storeOf(apiServer)
+	written := func(flag string) []byte {
+		file := apiServer.OnNode(apiServer.Flag(flag))
+		text, isWritten := c.after[file]
+		if !isWritten {
+			text, _ = c.node.read(file) // without it, no pair loads
+		}
+		return text
+	}
+	if pair, err := tls.X509KeyPair(written("etcd-certfile"), written("etcd-keyfile")); err == nil {
+		s.tls.CertFile, s.tls.KeyFile = "", ""
+		s.client = []tls.Certificate{pair}
 	}
 	return s
 }

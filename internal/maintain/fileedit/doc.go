@@ -116,12 +116,15 @@
 //
 //   - --etcd-servers and --etcd-prefix change only if each new server holds the cluster's current objects under that
 //     prefix.
-//   - The kubelet's kubeconfig changes only if the new server lists the node's pods, or does not answer.
+//   - The kubelet's kubeconfig changes only if the new server lists the node's pods. If that server does not answer, the
+//     kubeconfig must trust the node's CA.
 //   - A new encryption configuration must keep every provider and key. The first one needs identity. With several API
 //     servers, a new key must start in second place.
 //   - An API server is not restarted if its encryption configuration was replaced after its start, and not reloaded.
 //   - A stopped kubelet or runtime is brought up only if a changed manifest of a running etcd leads to the same data.
-//   - An API server that is down is repaired only if its etcd has this Node, or does not answer.
+//   - An API server that is down is repaired only if its etcd has this Node. If that etcd does not answer, the node's
+//     own member or its database file is read.
+//   - A running etcd gets another image only if both tags name the same minor version.
 //   - A path that the program overwrites or cleans up, such as podLogsDir, must hold nothing else.
 //   - A new staticPodPath must have the same manifests for the running pods.
 //   - A limit must leave room for present use. That covers etcd's quota, memory limits, maxPods, podsPerCore, eviction
@@ -142,6 +145,9 @@
 //     volume.
 //   - A few changes are always refused. Examples are --unsafe-no-fsync, --etcd-servers-overrides for more than Events,
 //     and a --node-monitor-grace-period below 20 seconds.
+//
+// A guard that gets no answer refuses the edit, unless a failure can cost neither data nor quorum (package safety). The
+// preview then says what is unknown.
 //
 // A restart also loads what was changed by hand since the kubelet started, so those changes are checked too. On a
 // worker, only its limits are. A setting on which the kubelet exits is repaired without a drain, because a NotReady

@@ -43,6 +43,7 @@ type Edit struct {
 	healthy     []string        // the parts that worked before the edit, even during its undo
 	worked      []exercise.Name // the exercises that passed before the edit
 	unknownFlag string          // a flag on which the reader exited, because it has no such flag
+	unchecked   []string        // what the guards of the last preview went on without
 	podsBefore  []runningPod
 	began       time.Time
 
@@ -90,6 +91,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	p := e.kind.preview(d)
 	p.Changes = true
 	e.before = e.observe(ctx, d)
+	e.unchecked = nil
 	if d == txn.Forward {
 		e.healthy = e.before.healthy()
 		e.kind.noteBefore(ctx)
@@ -104,7 +106,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	}
 	r := e.kind.review(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
-	p.Notes = slices.Concat(p.Notes, r.notes, e.exercisePlan(d).Notes(), warnings, r.warnings)
+	p.Notes = slices.Concat(p.Notes, r.notes, e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
 }
 

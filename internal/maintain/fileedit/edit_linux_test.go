@@ -46,6 +46,7 @@ type rig struct {
 	stuckAfter     time.Duration
 	restartError   error
 	stored         map[string]string // in etcd, by the key below the prefix
+	hasRealEtcd    bool
 }
 
 func newRig(t *testing.T) *rig {
@@ -88,7 +89,15 @@ func (r *rig) node() *Node {
 		n.stuckAfter = r.stuckAfter
 	}
 	n.lastValue = func(_ store, _ context.Context, key string) []byte { return []byte(r.stored[key]) }
-	n.newestSecret = func(store, context.Context) []byte { return []byte(r.stored["secrets"]) }
+	n.value = func(s store, ctx context.Context, key storedKey) ([]byte, error) {
+		switch {
+		case r.hasRealEtcd:
+			return s.value(ctx, key)
+		case key.isDirectory():
+			return []byte(r.stored["secrets"]), nil
+		}
+		return []byte("cp-1"), nil
+	}
 	n.unitJournal = func(context.Context, string) []byte { return []byte(r.kubeletLog) }
 	n.systemctl = func(_ context.Context, args ...string) (string, error) {
 		if args[0] == "restart" {
@@ -217,6 +226,7 @@ func TestWrongEditsAreRolledBack(t *testing.T) {
 		t.Run(c.command, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
+			r.trustOwnCA()
 			before := r.files()
 			r.runner.Timeout = 10 * time.Second
 			err := r.fix(strings.Replace(c.command, "API", r.API(), 1))
@@ -447,6 +457,7 @@ func TestAProcessThatHasLostAFileIsNotRestarted(t *testing.T) {
 			r := newRig(t)
 			r.must(r.Write("/etc/kubernetes/empty", ""))
 			r.must(r.Write(manifests+c.pod+".yaml", r.Manifest(c.pod, "--"+c.lost)))
+			r.must(r.WriteProcesses())
 			before, container := r.files(), r.Container(c.pod)
 			if !c.refused {
 				r.must(r.fix(c.command))

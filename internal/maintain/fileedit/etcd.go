@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -69,6 +70,20 @@ func checkVersion(old, pod *content.Pod) error {
 	return usererr.Hint(refusal, "use kubeadm upgrade, or etcd's downgrade procedure")
 }
 
+// checkVersionIsKnown refuses another image for a running member if a tag names no version, which checkVersion needs.
+func checkVersionIsKnown(old, pod *content.Pod) error {
+	images := []string{pod.Container().Image, old.Container().Image}
+	i := slices.IndexFunc(images, func(image string) bool { return kube.ImageMinor(image) == 0 })
+	if old.Role() != host.Etcd || images[0] == images[1] || i < 0 {
+		return nil
+	}
+	unknown := safety.Unknown{
+		Subject: "the version of " + images[i], Cause: errors.New("its tag names none"),
+		Worst: "another minor version can change the data, which restoring the manifest cannot undo",
+	}
+	return usererr.Hint(&unknown, "both images need a version, as in etcd:3.6.5-0 or etcd:3.6.5-0@sha256:DIGEST; otherwise edit the file by hand")
+}
+
 // setting returns the value that a pod's program gets for a flag.
 func setting(pod *content.Pod, flag string) string { return filesettings.Flags(pod)[flag] }
 
@@ -100,17 +115,31 @@ func (n *Node) checkEtcdStart(pod *content.Pod) error {
 
 // checkData refuses to start a member that would found a new, empty cluster.
 func (n *Node) checkData(pod *content.Pod) error {
-	dir := pod.OnNode(cmp.Or(setting(pod, "wal-dir"), path.Join(setting(pod, "data-dir"), "member/wal")))
-	files, err := os.ReadDir(n.resolve(dir))
-	hasWAL := slices.ContainsFunc(files, isWAL)
-	isUnknown := dir == "" || (err != nil && !errors.Is(err, fs.ErrNotExist))
-	joinsCluster := setting(pod, "initial-cluster-state") == "existing"
-	if hasWAL || isUnknown || joinsCluster {
+	settings := filesettings.Flags(pod)
+	if file := settings["config-file"]; file != "" { // etcd then ignores its flags
+		text, _ := n.read(pod.OnNode(file)) // without it, etcd does not start
+		if settings = filesettings.OfDocument(text); len(settings) == 0 {
+			return nil
+		}
+	}
+	if settings["initial-cluster-state"] == "existing" { // it does not start without its cluster
 		return nil
 	}
-	refusal := fmt.Errorf("the edit would start %s without data, as a new, empty cluster: %s has no WAL file",
-		pod.Name, dir)
-	return usererr.Hint(refusal, "ktriage doctor on this node shows how to recover the member")
+	const recoverFirst = "ktriage doctor on this node shows how to recover the member"
+	const empty = "the edit would start %s without data, as a new, empty cluster: "
+	dir := pod.OnNode(cmp.Or(settings["wal-dir"], path.Join(settings["data-dir"], "member/wal")))
+	if dir == "" {
+		return usererr.Hint(fmt.Errorf(empty+"its data directory is not on a hostPath volume", pod.Name), recoverFirst)
+	}
+	files, err := os.ReadDir(n.resolve(dir))
+	switch {
+	case slices.ContainsFunc(files, isWAL):
+		return nil
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		unknown := safety.Unknown{Subject: "whether " + pod.Name + " has data", Cause: err, Worst: "it may start as a new, empty cluster"}
+		return usererr.Hint(&unknown, "make "+dir+" readable first")
+	}
+	return usererr.Hint(fmt.Errorf(empty+"%s has no WAL file", pod.Name, dir), recoverFirst)
 }
 
 func isWAL(f fs.DirEntry) bool { return path.Ext(f.Name()) == ".wal" }
@@ -182,9 +211,10 @@ var errCostsQuorum = errors.New("restarting this etcd member would cost quorum")
 func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.Direction) (note string, err error) {
 	members, err := n.members(ctx, in.pod)
 	if err != nil {
-		// Its probe may fail while it serves, so it counts as down only if its client port does too.
+		// Its probe may fail while it serves, so it counts as down only if its client port does too. A member that
+		// an edit has cut off from its peers may still pass its probe.
 		own := member{ClientURLs: strings.Split(setting(in.pod, "advertise-client-urls"), ",")}
-		if !in.ok() && n.memberHealth(ctx, in.pod, own) != nil {
+		if (!in.ok() || d == txn.Back) && n.memberHealth(ctx, in.pod, own) != nil {
 			return "this etcd member is already down", nil
 		}
 		return "", fmt.Errorf("cannot tell whether etcd keeps quorum without this member: %w", err)

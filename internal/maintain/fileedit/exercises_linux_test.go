@@ -68,6 +68,10 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 	withFlag := func(pod string, flags ...string) func(*rig) {
 		return func(r *rig) { r.must(r.Write(manifests+pod+".yaml", r.Manifest(pod, flags...))) }
 	}
+	otherEtcd := func(r *rig) {
+		withFlag("kube-apiserver", "--etcd-servers=https://127.0.0.1:1")(r)
+		r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd"), "example", "example:3.6.4", 1)))
+	}
 	for _, c := range []struct {
 		name          string
 		prepare       func(*rig)
@@ -81,7 +85,7 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		{"a misspelled field", nil, "kubelet-config --set maxPod=200", "but not verified: ktriage does not know what depends on maxPod"},
 		{"a flag's name as a field", nil, "kubelet-config --set max-pods=200", "but not verified: ktriage does not know what depends on max-pods"},
 		{"a flag set as a field", nil, "manifest kube-apiserver --append spec.containers[0].command=--oidc-client-id=x", "depends on --oidc-client-id\n"},
-		{"another etcd's writes", withFlag("kube-apiserver", "--etcd-servers=https://127.0.0.1:1"), "manifest etcd --set-image new", "but not verified: no API server"},
+		{"another etcd's writes", otherEtcd, "manifest etcd --set-image new:3.6.5", "but not verified: no API server"},
 		{"a function that failed before", withFlag("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails:"},
 		{"the repair of a wrong audience", withFlag("kube-apiserver", "--api-audiences=vault"), "manifest kube-apiserver --remove-flag api-audiences", "accepting the tokens of running pods, accepting a new token"},
 		{"a repair that uncovers another fault", withFlag("kube-scheduler", "--idle", "--crash"), "manifest kube-scheduler --remove-flag crash", "scheduling a pod fails"},

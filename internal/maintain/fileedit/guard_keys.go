@@ -101,7 +101,7 @@ func (e *Edit) checkKeepsKeys(ctx context.Context, from, to *content.Pod) error 
 	case !knowsPresent && (len(next.Resources) == 0 || e.readersAreHealthy(e.before)):
 		return usererr.Hint(errors.New("the present keys cannot be read"), restoreFirst)
 	case !knowsPresent: // the repair of a wrong path
-		return nil
+		return e.checkReadsSecrets(ctx, to)
 	}
 	hasReplicas := e.readersAreHealthy(e.before) && e.node.otherAPIServer(ctx, to)
 	for _, entry := range slices.Concat(present.Resources, next.Resources) {

@@ -9,11 +9,10 @@ import (
 	"slices"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -60,9 +59,16 @@ func (n *Node) checkNoNewerConfiguration(pod *content.Pod, saved time.Time) erro
 
 // checkReadsSecrets refuses to start an API server that cannot decrypt the Secret that was written last.
 // Without an EncryptionConfiguration, it would also store new ones in plain text.
-func (n *Node) checkReadsSecrets(ctx context.Context, apiServer *content.Pod) error {
-	label := decrypterOf(n.newestSecret(n.storeOf(apiServer), ctx))
-	config, starts := n.encryptionConfigOf(apiServer)
+func (e *Edit) checkReadsSecrets(ctx context.Context, apiServer *content.Pod) error {
+	secret, err := e.readStored(ctx, e.node.storeOf(apiServer), "secrets/")
+	if err != nil {
+		return e.cannotTell(safety.Unknown{
+			Subject: "the encryption of the stored Secrets", Cause: err, Cost: safety.Recoverable,
+			Worst: "an API server that lacks their key cannot read them, but they stay in etcd",
+		})
+	}
+	label := decrypterOf(secret)
+	config, starts := e.node.encryptionConfigOf(apiServer)
 	canRead := slices.ContainsFunc(config.decrypters("secrets"), func(d decrypter) bool { return d.label == label })
 	if label == "" || !starts || canRead {
 		return nil
@@ -70,19 +76,6 @@ func (n *Node) checkReadsSecrets(ctx context.Context, apiServer *content.Pod) er
 	return usererr.Hint(fmt.Errorf("etcd has Secrets that are encrypted with %s, which the new manifest lacks", label),
 		"write the manifest by hand, with --"+encryption+" and a mount for that file; to find it: "+
 			"grep -rl EncryptionConfiguration /etc")
-}
-
-// newestSecret returns the stored form of the Secret that was written last, or nil.
-func (s store) newestSecret(ctx context.Context) (value []byte) {
-	// etcd may be down for a reason of its own.
-	_ = s.read(ctx, func(ctx context.Context, client *clientv3.Client) error {
-		reply, err := client.Get(ctx, path.Join(s.prefix, "secrets")+"/", clientv3.WithLastRev()...)
-		if err == nil && len(reply.Kvs) > 0 {
-			value = reply.Kvs[0].Value
-		}
-		return err
-	})
-	return value
 }
 
 var encryptedPrefix = lazyregexp.New(`^k8s:enc:(\w+):v\d+:([^:]+):`)

@@ -55,7 +55,7 @@ func (e *Edit) checkConfiguration(ctx context.Context, in part) error {
 	if in.pod.Role() != host.APIServer {
 		return nil
 	}
-	if err := e.node.checkReadsSecrets(ctx, in.pod); err != nil {
+	if err := e.checkReadsSecrets(ctx, in.pod); err != nil {
 		return usererr.Hint(err, restoreFirst)
 	}
 	if !in.running {
@@ -76,10 +76,6 @@ func (n *Node) checkKeysAreOnDisk(apiServer *content.Pod) error {
 		cause := fmt.Errorf("--%s: %s is not a usable EncryptionConfiguration", encryption, cmp.Or(file, inside))
 		return wouldNotSurvive(apiServer.Name, cause)
 	}
-	if n.startOf(host.APIServer).IsZero() && !reloadsKeys(apiServer) {
-		refusal := fmt.Errorf("%s may have changed since %s started, at an unknown time", file, apiServer.Name)
-		return usererr.Hint(refusal, compareKeys)
-	}
 	return n.checkKeysAreLoaded(apiServer)
 }
 
@@ -94,10 +90,16 @@ func reloadsKeys(apiServer *content.Pod) bool {
 // checkKeysAreLoaded refuses to stop a running API server whose encryption configuration was replaced after its start.
 func (n *Node) checkKeysAreLoaded(apiServer *content.Pod) error {
 	file := apiServer.OnNode(setting(apiServer, encryption))
-	if file == "" || reloadsKeys(apiServer) || !n.wasReplacedSinceStart(file, host.APIServer) {
+	switch {
+	case file == "" || reloadsKeys(apiServer):
 		return nil
+	case n.startOf(host.APIServer).IsZero():
+		refusal := fmt.Errorf("%s may have changed since %s started, at an unknown time", file, apiServer.Name)
+		return usererr.Hint(refusal, "run ktriage as root on the node itself, where it sees the process")
+	case n.wasReplacedSinceStart(file, host.APIServer):
+		return usererr.Hint(fmt.Errorf("%s has changed since %s started", file, apiServer.Name), compareKeys)
 	}
-	return usererr.Hint(fmt.Errorf("%s has changed since %s started", file, apiServer.Name), compareKeys)
+	return nil
 }
 
 // startOf returns when a component's process started, or zero if that is unknown.

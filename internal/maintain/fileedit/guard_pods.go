@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -49,10 +51,20 @@ func (e *Edit) kubeletFailsOn(ctx context.Context, change setup.Change) bool {
 // checkReadmission finds pods that run only because they were admitted before the node's labels changed.
 func (e *Edit) checkReadmission(ctx context.Context) error {
 	node, err := e.api(ctx).NodeObject(ctx)
-	if err != nil { // the edit may be the repair of that
-		return nil
+	pods, runtimeErr := e.runningPods(ctx)
+	isAtStake := runtimeErr != nil || slices.ContainsFunc(pods, func(p runningPod) bool { return p.stake() != "" })
+	if err = cmp.Or(err, runtimeErr); err != nil && isAtStake {
+		unknown := safety.Unknown{
+			Subject: "whether the pods still match the node's labels", Cause: err, Cost: safety.Data,
+			Worst:  "a restarted kubelet terminates those that do not",
+			Access: "let the kubelet's kubeconfig or admin.conf read the Node, or drain the node first",
+		}
+		// A node that is NotReady loses all its pods, unless the edit repairs that.
+		if !e.before[access(e.node.kubelet)].ok() || !e.before[runtime].ok() {
+			unknown.Cost = safety.Recoverable
+		}
+		return e.cannotTell(unknown)
 	}
-	pods, _ := e.runningPods(ctx)
 	pods = slices.DeleteFunc(pods, func(p runningPod) bool {
 		if p.object == nil {
 			return true

@@ -185,13 +185,13 @@ func (e *Edit) checkStaticPods(v view, dir string, startsStopped bool) (err erro
 	return err
 }
 
-// holdForQuorum returns an error if one of the parts is an etcd member whose restart would cost quorum.
+// holdForQuorum returns an error if one of the parts is an etcd member whose restart could cost quorum.
 func (e *Edit) holdForQuorum(ctx context.Context, v view, restarted []string) error {
 	for _, name := range restarted {
 		if !v[name].running || v.role(name) != host.Etcd {
 			continue
 		}
-		if _, err := e.node.checkQuorum(ctx, v[name], true, txn.Back); errors.Is(err, errCostsQuorum) {
+		if _, err := e.node.checkQuorum(ctx, v[name], true, txn.Back); err != nil {
 			return err
 		}
 	}

@@ -2,9 +2,12 @@ package fileedit
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"slices"
 	"strconv"
@@ -16,15 +19,19 @@ import (
 	"go.uber.org/zap"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
+	certutil "k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/maintain/exercise"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -36,6 +43,7 @@ type store struct {
 	servers []string
 	prefix  string
 	tls     transport.TLSInfo
+	client  []tls.Certificate // in place of the files in tls
 }
 
 func (n *Node) storeOf(apiServer *content.Pod) store {
@@ -68,6 +76,7 @@ func (s store) read(ctx context.Context, f func(context.Context, *clientv3.Clien
 		if config.TLS, err = s.tls.ClientConfig(); err != nil {
 			return err
 		}
+		config.TLS.Certificates = s.client
 	}
 	client, err := clientv3.New(config)
 	if err != nil {
@@ -203,21 +212,38 @@ func (e *Edit) checkSameStore(ctx context.Context, from, to *content.Pod, d txn.
 		case err != nil && !isRepair && d == txn.Forward:
 			return usererr.Hint(fmt.Errorf("%s %w", server, err),
 				"check the address, and that etcd runs there and accepts the API server's certificate")
+		case err != nil && d == txn.Back: // checkStoreBeforeStart follows for a repair
+			_ = e.cannotTell(safety.Unknown{
+				Subject: "the data at " + server, Cause: err, Cost: safety.Recoverable,
+				Worst: "the API server goes back to the address that it had before the edit",
+			})
 		}
 	}
 	return nil
 }
 
+const runtimeAccess = "start the container runtime first; ktriage doctor on this node shows why it is down"
+
 // checkStoreBeforeStart is for the repair of an API server that has not run with its manifest. That may have a wrong
-// prefix as well, or etcd may have lost its data.
-func (e *Edit) checkStoreBeforeStart(ctx context.Context, s store) error {
-	sandboxes, _ := e.node.sandboxes(ctx) // checkCanRestart refuses an edit without the runtime
-	if !slices.ContainsFunc(sandboxes, func(s cri.Sandbox) bool { return !s.Static }) {
+// prefix as well, or etcd may have lost its data. cost is that of going on if no route leads to etcd's data.
+func (e *Edit) checkStoreBeforeStart(ctx context.Context, s store, cost safety.Cost) error {
+	sandboxes, err := e.node.sandboxes(ctx)
+	if err == nil && !slices.ContainsFunc(sandboxes, func(s cri.Sandbox) bool { return !s.Static }) {
 		return nil
 	}
-	node := witness{key: path.Join("minions", e.node.nodeName(sandboxes))}
-	if err := s.holds(ctx, []witness{node}); errors.Is(err, errOtherData) {
-		refusal := fmt.Errorf("the kubelet would delete its pods once the API server starts, because etcd %w", err)
+	node := storedKey(path.Join("minions", e.node.nodeName(sandboxes)))
+	value, err := e.readStored(ctx, s, node)
+	switch {
+	case err != nil:
+		return e.cannotTell(safety.Unknown{
+			Subject: "whether etcd holds this cluster's objects", Cause: err, Cost: cost,
+			Worst: "if it does not, the kubelets delete their pods once the API server connects to it",
+			Access: "start etcd first, or correct --etcd-servers and the certificates for etcd in the same edit; " +
+				"the API server cannot work before then",
+		})
+	case value == nil:
+		refusal := fmt.Errorf("the kubelet would delete its pods once the API server starts, because etcd %w (it lacks %s)",
+			errOtherData, node.in(s))
 		return usererr.Hint(refusal,
 			"correct --etcd-prefix or --etcd-servers in the same edit; if etcd has lost its data, "+
 				"follow ktriage etcd restore-runbook first")
@@ -225,15 +251,21 @@ func (e *Edit) checkStoreBeforeStart(ctx context.Context, s store) error {
 	return nil
 }
 
-// checkSameCluster asks the server of the kubelet's new kubeconfig for the node's pods. A kubelet that gets no answer
-// keeps its pods.
-func (e *Edit) checkSameCluster(ctx context.Context, kubeconfig string, text []byte) error {
-	running, _ := e.runningPods(ctx) // without a runtime, the kubelet deletes nothing
-	api := e.api(ctx)
-	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return e.node.parseKubeconfig(kubeconfig, text) }
-	listed, err := api.Pods(ctx)
-	if err != nil || len(running) == 0 {
+// checkSameCluster asks the server of the kubelet's new kubeconfig for the node's pods.
+func (e *Edit) checkSameCluster(ctx context.Context, d txn.Direction, kubeconfig string, text []byte) error {
+	config, err := e.node.parseKubeconfig(kubeconfig, text)
+	if err != nil { // the kubelet does not start with it
 		return nil
+	}
+	running, runtimeErr := e.runningPods(ctx)
+	if runtimeErr == nil && len(running) == 0 {
+		return nil
+	}
+	api := e.api(ctx)
+	api.Kubeconfig = func(exercise.Identity) (*rest.Config, error) { return config, nil }
+	listed, err := api.Pods(ctx)
+	if err = cmp.Or(err, runtimeErr); err != nil {
+		return e.checkSameCA(d, config, err)
 	}
 	// Without the present server's list, a missing pod may have been deleted while the kubelet was cut off.
 	knowsSome := slices.ContainsFunc(running, func(pod runningPod) bool { return findPod(listed, pod.UID) != nil })
@@ -243,4 +275,27 @@ func (e *Edit) checkSameCluster(ctx context.Context, kubeconfig string, text []b
 		}
 	}
 	return nil
+}
+
+// checkSameCA is checkSameCluster for a server that does not answer now, and may answer later. A kubelet that trusts
+// the node's own CA connects only to the node's cluster.
+func (e *Edit) checkSameCA(d txn.Direction, config *rest.Config, cause error) error {
+	trusted := config.CAData
+	if len(trusted) == 0 {
+		trusted, _ = os.ReadFile(config.CAFile) // without a CA, nothing matches
+	}
+	cas, _ := certutil.ParseCertsPEM(trusted)
+	ownCA := cmp.Or(e.kind.kubeletSetup().value(d, "authentication.x509.clientCAFile"), unfinished.ConfigDir+"/pki/ca.crt")
+	if kube.SameCA(cas, e.node.certificatesIn(ownCA)) {
+		return nil
+	}
+	unknown := safety.Unknown{
+		Subject: "the cluster of " + config.Host, Cause: cause, Cost: safety.Data,
+		Worst:  "a kubelet that connects to another cluster deletes its pods",
+		Access: "make that API server reachable first, or have the kubeconfig trust " + ownCA,
+	}
+	if d == txn.Back {
+		unknown.Cost, unknown.Worst = safety.Recoverable, "the kubelet goes back to the server that it had before the edit"
+	}
+	return e.cannotTell(unknown)
 }

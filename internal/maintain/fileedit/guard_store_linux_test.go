@@ -5,6 +5,7 @@ package fileedit
 import (
 	"context"
 	"net/url"
+	"os"
 	"regexp"
 	"testing"
 
@@ -25,8 +26,13 @@ func freeURL(t *testing.T) url.URL {
 
 // startEtcd returns two URLs of a member that has the given keys and values, written in their order.
 func startEtcd(t *testing.T, pairs ...string) (first, second string) {
+	_, first, second = startEtcdIn(t, t.TempDir(), pairs...)
+	return first, second
+}
+
+func startEtcdIn(t *testing.T, dir string, pairs ...string) (member *embed.Etcd, first, second string) {
 	config := embed.NewConfig()
-	config.Dir, config.LogLevel, config.UnsafeNoFsync = t.TempDir(), "fatal", true
+	config.Dir, config.LogLevel, config.UnsafeNoFsync = dir, "fatal", true
 	config.ListenClientUrls, config.ListenPeerUrls = []url.URL{freeURL(t), freeURL(t)}, []url.URL{freeURL(t)}
 	config.AdvertiseClientUrls, config.AdvertisePeerUrls = config.ListenClientUrls, config.ListenPeerUrls
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
@@ -47,10 +53,11 @@ func startEtcd(t *testing.T, pairs ...string) (first, second string) {
 			t.Fatal(err)
 		}
 	}
-	return first, second
+	return member, first, second
 }
 
 func (r *rig) storeIn(servers string, flags ...string) {
+	r.hasRealEtcd = true
 	manifest := regexp.MustCompile(`--etcd-servers=\S+`).ReplaceAllString(r.Manifest("kube-apiserver", flags...), "--etcd-servers="+servers)
 	r.must(r.Write(manifests+"kube-apiserver.yaml", manifest))
 }
@@ -97,13 +104,51 @@ func TestAnAPIServerKeepsItsObjects(t *testing.T) {
 	})
 }
 
+func TestAnAPIServerIsNotStartedOnUnknownData(t *testing.T) {
+	tier.Need(t, tier.Etcd)
+	const repair = "manifest kube-apiserver --remove-flag crash"
+	// The API server's address is closed, so only the node's own member or its file can answer.
+	withMember := func(t *testing.T, flags ...string) (*rig, *embed.Etcd, string) {
+		t.Parallel()
+		r := newRig(t)
+		r.must(os.RemoveAll(r.Root + "/var/lib/etcd"))
+		member, server, _ := startEtcdIn(t, r.Root+"/var/lib/etcd", "/registry/minions/cp-1", "node")
+		member.Server.Backend().ForceCommit()
+		r.storeIn("http://"+freeURL(t).Host, append(flags, "--crash")...)
+		return r, member, server
+	}
+	t.Run("the member answers", func(t *testing.T) {
+		r, _, server := withMember(t)
+		r.must(os.Remove(r.Root + "/var/lib/etcd/member/snap/db"))
+		r.must(r.Write(manifests+"etcd.yaml", regexp.MustCompile(`--listen-client-urls=\S+`).ReplaceAllString(r.Manifest("etcd"), "--listen-client-urls="+server)))
+		r.previews(repair, "")
+	})
+	t.Run("its locked file has the Node", func(t *testing.T) {
+		r, _, _ := withMember(t)
+		r.previews(repair, "")
+	})
+	t.Run("its file shows a wrong prefix", func(t *testing.T) {
+		r, member, _ := withMember(t, "--etcd-prefix=/typo")
+		member.Server.Stop()
+		r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")))
+		r.previews(repair, "it lacks /typo/minions/cp-1")
+	})
+	t.Run("nothing answers", func(t *testing.T) {
+		t.Parallel()
+		r := newRig(t)
+		r.must(os.Remove(r.Root + manifests + "etcd.yaml"))
+		r.storeIn("http://"+freeURL(t).Host, "--crash")
+		r.previews(repair, "whether etcd holds this cluster's objects is unknown")
+	})
+}
+
 func TestWhatLastRanIsReadFromEtcd(t *testing.T) {
 	tier.Need(t, tier.Etcd)
 	const pod = "/registry/pods/kube-system/a"
 	server, _ := startEtcd(t, pod, "old", pod, "new", "/registry/secrets/b", "old", "/registry/secrets/a", "new")
 	s := store{servers: []string{server}, prefix: "/registry"}
-	if got := string(s.newestSecret(t.Context())); got != "new" {
-		t.Errorf("got the Secret %q, want new", got)
+	if got, err := s.value(t.Context(), "secrets/"); string(got) != "new" {
+		t.Errorf("got the Secret %q (%v), want new", got, err)
 	}
 	if got := string(s.lastValue(t.Context(), "pods/kube-system/a")); got != "new" {
 		t.Errorf("got the pod %q, want new", got)

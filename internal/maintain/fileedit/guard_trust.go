@@ -2,6 +2,7 @@ package fileedit
 
 import (
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -30,8 +32,14 @@ func (m *manifestEdit) checkTrustsAPIServer(d txn.Direction) error {
 			served = append(served, m.node.certificatesIn(apiServer.OnNode(name))...)
 		}
 	}
-	if file == "" || len(served) == 0 {
+	if file == "" {
 		return nil
+	}
+	if len(served) == 0 {
+		return m.cannotTell(safety.Unknown{
+			Subject: "the API server's serving certificate", Cause: errors.New("it cannot be read"), Cost: safety.Recoverable,
+			Worst: "pods reject the API server if " + file + " does not verify it",
+		})
 	}
 	// Only signatures are compared, because an expired certificate is a fault of its own.
 	for _, ca := range m.node.certificatesIn(file) {

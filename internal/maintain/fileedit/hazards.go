@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -70,6 +71,18 @@ const guardTimeout = time.Minute
 
 // byHand is the way round a refusal.
 const byHand = "ktriage could not undo that; if you need this change, take a backup and edit the file by hand"
+
+// cannotTell returns the result of a guard that has no answer. It is the only way for a guard to let an edit go on
+// without one.
+func (e *Edit) cannotTell(u safety.Unknown) error {
+	if u.Stops() {
+		return usererr.Hint(&u, u.Access)
+	}
+	if warning := "WARNING: " + u.Note(); !slices.Contains(e.unchecked, warning) {
+		e.unchecked = append(e.unchecked, warning)
+	}
+	return nil
+}
 
 // checkHazards refuses a write that can lose data or pods, and returns the warnings for the preview.
 func (e *Edit) checkHazards(ctx context.Context, d txn.Direction) (warnings []string, refusal error) {
@@ -163,7 +176,7 @@ func (c *hazardCheck) checkGuard(ctx context.Context, r risk) error {
 	case setup.SameCluster:
 		file := c.kubelet.kubeconfig(c.direction)
 		text, _ := c.node.read(file) // a kubelet that cannot read it does not start
-		return c.checkSameCluster(ctx, file, text)
+		return c.checkSameCluster(ctx, c.direction, file, text)
 	case setup.SameStaticPods:
 		return c.checkSameStaticPods(c.kubelet.value(c.direction, "staticPodPath"))
 	case setup.UnusedPath:

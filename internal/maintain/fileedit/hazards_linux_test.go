@@ -125,6 +125,39 @@ func TestTheKubeletIsNotPointedAtAnotherCluster(t *testing.T) {
 	r.previews("kubeconfig kubelet --set-server "+other.API(), "it lacks pod shop/web")
 }
 
+// trustOwnCA makes the kubelet's kubeconfig verify the API server, with the node's CA.
+func (r *rig) trustOwnCA() {
+	const ca, kubeconfig = "/etc/kubernetes/pki/ca.crt", "/etc/kubernetes/kubelet.conf"
+	r.must(r.Write(ca, r.CA()))
+	r.must(r.Write(kubeconfig, strings.Replace(r.text(kubeconfig), "insecure-skip-tls-verify: true", "certificate-authority: "+ca, 1)))
+}
+
+func TestAKubeletIsNotPointedAtAnUnknownCluster(t *testing.T) {
+	r := newRig(t)
+	edit := "kubeconfig kubelet --set-server " + r.API() + "/wrong"
+	r.previews(edit, "a kubelet that connects to another cluster deletes its pods")
+	r.trustOwnCA()
+	r.previews(edit, "")
+}
+
+func TestEtcdStartsOnlyWithKnownDataAndVersion(t *testing.T) {
+	const repair = "manifest etcd --remove-flag crash"
+	for _, c := range []struct{ name, old, new, command, refusal string }{
+		{"an image without a version", "", "", "manifest etcd --set-image etcd:latest", "the version of etcd:latest is unknown"},
+		{"data in the container", "--data-dir=/var/lib/etcd", "--data-dir=/typo\n    - --crash", repair, "not on a hostPath volume"},
+		{"a configuration file with data", "--v=1", "--config-file=/etc/kubernetes/full.yaml\n    - --crash", repair, ""},
+		{"one without", "--v=1", "--config-file=/etc/kubernetes/empty.yaml\n    - --crash", repair, "/var/lib/etcd/new/member/wal has no WAL"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRig(t)
+			r.must(r.Write("/etc/kubernetes/full.yaml", "data-dir: /var/lib/etcd"))
+			r.must(r.Write("/etc/kubernetes/empty.yaml", "data-dir: /var/lib/etcd/new"))
+			r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd"), c.old, c.new, 1)))
+			r.previews(c.command, c.refusal)
+		})
+	}
+}
+
 func TestEncryptionKeysAreKept(t *testing.T) {
 	key := func(name, letter string) string {
 		return fmt.Sprintf("{aescbc: {keys: [{name: %s, secret: %s}]}}", name, strings.Repeat(letter, 32))
@@ -149,6 +182,7 @@ func TestEncryptionKeysAreKept(t *testing.T) {
 			if c.present != "" {
 				r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", "--"+encryption+"=/etc/kubernetes/old.yaml")))
 			}
+			r.must(r.WriteProcesses())
 			change := "--set-flag " + encryption + "=/etc/kubernetes/new.yaml"
 			if c.next == "" {
 				change = "--remove-flag " + encryption

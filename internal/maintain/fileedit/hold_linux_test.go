@@ -3,6 +3,7 @@ package fileedit
 import (
 	"errors"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -24,6 +25,20 @@ func TestARestoreDoesNotCostQuorum(t *testing.T) {
 	r.fails(r.undo(), "would cost quorum")
 	r.SetMembers(true, true)
 	r.must(r.undo())
+}
+
+func TestARestoreWithoutTheMemberList(t *testing.T) {
+	for health, want := range map[string]string{
+		"/true":  "NOT restored: cannot tell whether etcd keeps quorum",
+		"/false": "the previous state is back", // the member is cut off, so it has no vote to lose
+	} {
+		r := newRig(t)
+		r.SetMembers(true, true)
+		peer := regexp.MustCompile(`--initial-advertise-peer-urls=(\S+)`).FindStringSubmatch(r.Manifest("etcd"))[1]
+		r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--advertise-client-urls="+peer+health)))
+		r.runner.Timeout = 3 * time.Second
+		r.fails(r.fix("manifest etcd --set-flag break=members --append spec.containers[0].command=--break=kube-apiserver"), want)
+	}
 }
 
 func TestEncryptionIsNotRestoredAway(t *testing.T) {
@@ -122,6 +137,7 @@ func TestOtherKeysAtTheSamePathAreNotRestoredAway(t *testing.T) {
 	r := newRig(t)
 	r.must(errors.Join(r.Write("/var/lib/etcd/keys.yaml", "old"), r.Write("/etc/keys/keys.yaml", "new")))
 	r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", "--encryption-provider-config=/var/lib/etcd/keys.yaml")))
+	r.must(r.WriteProcesses())
 	r.runner.Timeout = 3 * time.Second
 	r.fails(r.fix("manifest kube-apiserver --set spec.volumes[name=data].hostPath.path=/etc/keys --set-flag break=kube-scheduler"),
 		"NOT restored: kube-apiserver has run with the new --encryption-provider-config")

@@ -62,7 +62,7 @@ func (n *Node) unitsReading(kubeconfig string) (notes []string) {
 
 func (k *kubeconfigEdit) hazards(d txn.Direction) hazards {
 	sameCluster := func(ctx context.Context, _ setup.Change) error {
-		return k.checkSameCluster(ctx, k.mainFile, k.effective(d))
+		return k.checkSameCluster(ctx, d, k.mainFile, k.effective(d))
 	}
 	return hazards{guards: guardFuncs{setup.SameCluster: sameCluster}}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -104,11 +105,11 @@ func (m *manifestEdit) checkRestart(ctx context.Context, d txn.Direction) error 
 	isRepair := d == txn.Forward && (!in.ok() || m.pod(txn.Back) == nil)
 	if isRepair && m.before.role(m.podName) == host.APIServer {
 		if m.replacesUnloadable(d) {
-			if err := m.node.checkReadsSecrets(ctx, m.pod(d)); err != nil {
+			if err := m.checkReadsSecrets(ctx, m.pod(d)); err != nil {
 				return err
 			}
 		}
-		return m.checkStoreBeforeStart(ctx, m.node.storeOf(m.pod(d)))
+		return m.checkStoreBeforeStart(ctx, m.node.storeOf(m.pod(d)), safety.Data)
 	}
 	if in.running && !same(m.pod(d), m.pod(!d)) {
 		return m.checkLocalData(ctx)
@@ -128,7 +129,13 @@ func (m *manifestEdit) checkLocalData(ctx context.Context) error {
 	if running.pod.Role() != "" {
 		return nil
 	}
-	sandboxes, _ := m.node.sandboxes(ctx) // checkCanRestart refuses an edit without the runtime
+	sandboxes, err := m.node.sandboxes(ctx)
+	if err != nil {
+		return m.cannotTell(safety.Unknown{
+			Subject: "the content of the pod's emptyDir volumes", Cause: err, Cost: safety.Data,
+			Worst: "a new pod would lose it", Access: runtimeAccess,
+		})
+	}
 	i := slices.IndexFunc(sandboxes, func(s cri.Sandbox) bool { return s.ID == running.sandbox })
 	if i < 0 {
 		return nil

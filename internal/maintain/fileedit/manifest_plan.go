@@ -163,7 +163,7 @@ func (p *podFiles) checkSameMember(old, pod *content.Pod) error {
 		}
 	}
 	if p.isRunning {
-		return checkVersion(p.all[p.running].pod, pod)
+		return cmp.Or(checkVersion(p.all[p.running].pod, pod), checkVersionIsKnown(p.all[p.running].pod, pod))
 	}
 	return nil
 }

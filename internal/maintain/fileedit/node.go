@@ -51,19 +51,19 @@ type Node struct {
 	hasRestartedStuckKubelet bool
 
 	// These read etcd.
-	lastValue    func(s store, ctx context.Context, key string) []byte
-	newestSecret func(s store, ctx context.Context) []byte
+	lastValue func(s store, ctx context.Context, key string) []byte
+	value     func(s store, ctx context.Context, key storedKey) ([]byte, error)
 }
 
 // Inspect finds the files of the node whose root directory is mounted at root, or of this machine if root is empty.
 func Inspect(root string) *Node {
 	n := &Node{
-		root:         etcdnode.Root(root),
-		steady:       10 * time.Second,
-		poll:         time.Second,
-		stuckAfter:   stuckAfter,
-		lastValue:    store.lastValue,
-		newestSecret: store.newestSecret,
+		root:       etcdnode.Root(root),
+		steady:     10 * time.Second,
+		poll:       time.Second,
+		stuckAfter: stuckAfter,
+		lastValue:  store.lastValue,
+		value:      store.value,
 	}
 	n.found, n.socket = machine.Describe(machine.Config{Root: root})
 	n.setKubeletArgs(n.found.Args(host.Kubelet))

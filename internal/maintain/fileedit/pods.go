@@ -56,7 +56,7 @@ func (n *Node) usedEmptyDirs(uid string) (names []string) {
 	volumes, _ := os.ReadDir(dir) // most pods have none
 	for _, volume := range volumes {
 		_ = filepath.WalkDir(filepath.Join(dir, volume.Name()), func(_ string, entry fs.DirEntry, err error) error {
-			if err == nil && entry.Type().IsRegular() {
+			if err != nil || entry.Type().IsRegular() { // what cannot be read may hold a file
 				names = append(names, volume.Name())
 				return filepath.SkipAll
 			}

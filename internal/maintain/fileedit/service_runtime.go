@@ -1,7 +1,9 @@
 package fileedit
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path"
@@ -142,8 +144,9 @@ func (s *serviceEdit) checkRuntime(v view, d txn.Direction) error {
 // holdsContainers reports whether containerd's root or state directory is in use, even if containerd is down.
 func (n *Node) holdsContainers(key string, value any) bool {
 	dir := path.Join(restore.StorageValue(key, value), containerRecords[key])
-	records, _ := os.ReadDir(n.resolve(dir)) // it does not exist if containerd never ran there
-	return containerRecords[key] != "" && len(records) > 0
+	records, err := os.ReadDir(n.resolve(dir)) // it does not exist if containerd never ran there
+	isUnreadable := err != nil && !errors.Is(err, fs.ErrNotExist)
+	return containerRecords[key] != "" && (len(records) > 0 || isUnreadable)
 }
 
 // runtimeWarnings says what a write can disturb that the runtime's guards allow.

@@ -9,6 +9,7 @@ package nodetest
 import (
 	"context"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -93,6 +94,11 @@ func (n *Node) port() int { return n.web.Listener.Addr().(*net.TCPAddr).Port }
 // API returns the URL of the API server, which also serves below /right, and fails below /wrong.
 func (n *Node) API() string { return n.api.URL }
 
+// CA returns the certificate that verifies the API server, as PEM.
+func (n *Node) CA() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: n.api.Certificate().Raw}))
+}
+
 // Write writes a file of the node.
 func (n *Node) Write(file, text string) error {
 	file = filepath.Join(n.Root, file)
@@ -157,6 +163,7 @@ func (n *Node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	failed := kind == "wrong" || kind == "false"
 	for _, p := range n.pods {
 		failed = failed || kind == "pod" && (p.has("--break="+name) || p.Name == name && p.has("--unready"))
+		failed = failed || (kind == "members" && p.has("--break=members"))
 	}
 	members := []map[string]any{{"name": "cp-1", "peerURLs": []string{n.web.URL}, "clientURLs": []string{n.web.URL + "/true"}}}
 	for i, healthy := range n.members {
