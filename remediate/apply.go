@@ -93,6 +93,9 @@ func (r *Run) Apply(ctx context.Context) error {
 				g.before[s.Action.Target.Name] = size
 				g.inUse[s.Action.Target.Name] = r.Resume.Sizes[n]["inUse"]
 			}
+			if err := r.Plan.checkSnapshot(r.Resume.Outcomes[n]); err != nil {
+				return r.halt(&Halt{Step: n, Touched: true, Err: err})
+			}
 			if r.Resume.Done[n] {
 				g.done(s.Action, r.Resume.Took[n])
 				touched = true
@@ -147,10 +150,10 @@ func (r *Run) Admit(ctx context.Context) error {
 		want = r.expected(now)
 	}
 	want.Kubernetes = want.Kubernetes && p.NeedsKubernetes()
-	if p.Recipe == snapshotID && want.ClusterID == now.ClusterID {
+	if p.Recipe == snapshotID && want.otherCluster(now) == "" {
 		return nil // a cluster that is falling apart needs its snapshot most; cure-source checks the member
 	}
-	if p.Subject != nil && want.ClusterID == now.ClusterID {
+	if p.Subject != nil && want.otherCluster(now) == "" {
 		return nil // the plan itself changes members, leader and alarms; cure-survivors checks the rest
 	}
 	if diff := want.Differences(now); len(diff) > 0 {
@@ -257,6 +260,9 @@ func (r *Run) step(ctx context.Context, g *gate, n int, s Step, touched bool) (c
 	outcome = outcome.with(after, s.Action.Target)
 	if err := r.write(r.record(n, s, Record{Event: Done, Seconds: took.Seconds(), After: numbers(after, s.Action.Target), Outcome: outcome})); err != nil {
 		return stop(err)
+	}
+	if err := r.Plan.checkSnapshot(outcome); err != nil {
+		return changed, r.halt(&Halt{Step: n, Touched: true, Err: err})
 	}
 	return changed, nil
 }

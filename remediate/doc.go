@@ -24,8 +24,8 @@
 //
 //	guard on fresh facts → act → wait until the cluster is whole again → clear → next
 //
-// Guards and clears are checks like any other, so that what is not known stops
-// a run as what is wrong does. They come from the code, by the kind of a step,
+// Guards and clears are checks like any other. One that has no answer stops a run,
+// unless a failure can cost neither data nor quorum (cannotTell). They come from the code, by the kind of a step,
 // and never from the file that a plan was read from. Every event goes to a
 // Journal before the next thing is done, so that a run that was killed can be
 // taken up where it stood.
@@ -35,16 +35,16 @@
 // /ktriage/defragmented/ hold the times for --min-interval. The journal has a snapshot's appended hash as sha256, and
 // that of the whole file as fileSHA256.
 //
-// Under an alarm, a run reads the lock key before each step, refuses if another run holds it, and takes it after the
-// disarm. A key whose lease has expired is ignored, as etcd cannot delete it under CORRUPT. An etcd belongs to the
-// selected cluster if the kube-system UID and the revisions of its Leases match. Every command compares them first, and
-// the outcome depends on how the etcd was found:
+// Under an alarm, a run holds a role in place of the lock key. It reads the key before each step, refuses if another run
+// holds it, and takes it after the disarm. A key whose lease has expired is ignored, as etcd cannot delete it under CORRUPT.
 //
-//   - on this machine: it is not used if the data differs. If no comparison is possible, it is used if the kubeconfig
-//     trusts this node's cluster CA, or if there is no kubeconfig.
-//   - through the selected cluster's pods: it is refused if the data differs, except that a restored copy is diagnosed
-//     but not changed. It is used if no comparison is possible.
-//   - from the user's endpoints: it is refused if the data differs, and used if no comparison is possible.
+// An etcd belongs to the selected cluster if the kube-system UID and the revisions of its Leases match. Every command
+// compares them first, and refuses an etcd whose data differs. If no comparison is possible, [Identify] needs one of these:
+//
+//   - etcd holds the API server's kube-system UID, or the CA that the kubeconfig trusts.
+//   - etcd was found on this machine, and the kubeconfig trusts this node's cluster CA.
+//   - The selected cluster's pods name it, and it holds no other cluster. An etcd for Events is such a one.
+//   - There is no kubeconfig.
 //
 // # Guards and resumption
 //

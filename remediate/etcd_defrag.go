@@ -82,8 +82,6 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 	members, _ := etcd.Members.One(p.snap)
 	held, _ := leases.Leases.One(p.snap)
 	done := ""
-	var unchecked []string // members whose disk cannot be seen
-	var needed int64
 	for _, m := range chosen {
 		db, _ := etcd.DB.Of(p.snap, target(m.Name))
 		s := Step{
@@ -111,16 +109,8 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 		if leaders := colocatedLeaders(members, held, m.Name); len(leaders) > 0 {
 			s.Effect += fmt.Sprintf("; if the defragmentation takes over %s, the active %s on the same node can lose the leader election and restart", DefaultMaxStall, phrase.And(leaders))
 		}
-		if disk, gap := etcd.DataDisk.Of(p.snap, target(m.Name)); gap != nil || disk.Assumed {
-			unchecked, needed = append(unchecked, m.Name), max(needed, int64(diskMargin*float64(db.InUse)))
-		}
 		p.add(s)
 		done = cmp.Or(done, m.Name)
-	}
-	if len(unchecked) > 0 {
-		slices.Sort(unchecked)
-		p.note("ktriage cannot check the free disk space on %s from here; a defragmentation needs up to %s for a copy of the database",
-			phrase.And(unchecked), checks.Bytes(needed))
 	}
 	return nil
 }

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
@@ -14,8 +12,8 @@ var DisarmNoSpace = Recipe{
 	ID:    disarmID,
 	Title: "disarm a NOSPACE alarm after etcd has room again",
 	Doc: `Disarms NOSPACE and verifies a write. Use it after the quota was raised. It refuses
-while a database fills 90% of its quota, or while the disk of a member on this
-machine is full. It needs no API server, and changes no data.`,
+while a database fills 90% of its quota, or while a member's disk is full, or if
+the free disk space of a majority is unknown. It changes no data.`,
 	plan: planDisarm,
 }
 
@@ -65,33 +63,4 @@ func (p *planner) disarm(raised []string) {
 		Manual: ctl.command("put", probe, "x") + " && " + ctl.command("del", probe),
 		Undo:   "the key is deleted at once",
 	})
-}
-
-// walSegments is the room that etcd needs for its WAL: the segment that it writes, and the next one (wal.SegmentSizeBytes).
-const walSegments = 2 * 64_000_000
-
-// diskHasRoom demands that the disks that can be seen have room for the writes that a disarmed etcd accepts.
-func (g *gate) diskHasRoom() *checks.Check {
-	return guard("cure-disk", "no member's disk is full", func(p *checks.Pass) {
-		disks, gap := checks.All(p, etcd.DataDisk)
-		if gap != nil {
-			p.Unknown(etcd.Cluster, gap)
-			return
-		}
-		for _, disk := range disks {
-			switch {
-			case disk.Gap != nil && disk.Gap.Reason == collectors.OutOfScope:
-				p.Info(disk.Target, "free disk space is unknown: %s", disk.Gap.Detail)
-			case disk.Gap != nil:
-				p.Unknown(disk.Target, disk.Gap)
-			case disk.Value.Free < walSegments:
-				p.Warn(disk.Target, "has only %s free on its disk, and would exit when that is full: free some space first",
-					checks.Bytes(disk.Value.Free))
-			case disk.Value.Assumed:
-				p.Info(disk.Target, "free disk space is unknown: its --data-dir cannot be read")
-			default:
-				p.OK(disk.Target, "has %s free on its disk", checks.Bytes(disk.Value.Free))
-			}
-		}
-	}, etcd.DataDisk)
 }

@@ -1,8 +1,10 @@
 package remediate
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -67,6 +69,28 @@ func planNoSpace(p *planner) error {
 		"then delete objects or raise the quota, and repeat this recipe", checks.Percent(roomShare))
 	p.disarm(raised)
 	return nil
+}
+
+// StoppedForRoom reports whether a plan of etcd-nospace has stopped because a database is still too full: the alarm
+// could not be disarmed, or was raised again.
+func (p *Plan) StoppedForRoom(err error) bool {
+	denied, ok := errors.AsType[*Denied](err)
+	aboutRoom := []checks.ID{"cure-room", "cure-alarms", "cure-disarmed"}
+	return ok && p.Recipe == noSpaceID && denied.Finding.Status.Bad() && slices.Contains(aboutRoom, denied.Finding.Check)
+}
+
+// Continues reports whether a plan is for the cluster of an earlier one, and compacts history that the earlier one left.
+func (p *Plan) Continues(earlier *Plan) bool {
+	return earlier.State.otherCluster(p.State) == "" && p.compactsTo() > earlier.compactsTo()
+}
+
+func (p *Plan) compactsTo() (revision int64) {
+	for _, s := range p.Steps {
+		if s.Action.Kind == Compact {
+			revision, _ = strconv.ParseInt(s.Action.Args[ArgRevision], 10, 64) // the planner has written it
+		}
+	}
+	return revision
 }
 
 // offlineUpgradeHint is the way off a faulty version while kubeadm upgrade, which writes, cannot run.

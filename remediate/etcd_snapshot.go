@@ -50,8 +50,10 @@ func (p *planner) snapshot(why string) error {
 		args := map[string]string{ArgFile: p.Options.File}
 		if access, _ := etcd.HowReached.One(p.snap); access.Origin == etcd.InPods {
 			args = map[string]string{ArgNodeFile: p.etcdctl(m.Name).nodeFile(p.Options.File)}
-			p.note("the snapshot takes %s on the data disk of %s, whose free space is not checked", checks.Bytes(size), m.Name)
-			p.note("if the etcd image has no sha256sum, as on kubeadm, it is verified only up to 1 GiB, by a brief copy in the container's /tmp")
+			if !p.mayRestoreOn(m.Name, size) {
+				args[ArgNoRestore] = "true"
+			}
+			p.note("the snapshot takes %s on the data disk of %s", checks.Bytes(size), m.Name)
 			p.note("move the snapshot out of the data directory and off the node afterwards")
 		}
 		p.noteOwnBackup()
@@ -65,6 +67,13 @@ func (p *planner) snapshot(why string) error {
 		return nil
 	}
 	return refusef("", "no member answers")
+}
+
+// mayRestoreOn reports whether a member's disk can take a second copy, for the trial restore that verifies a snapshot.
+func (p *planner) mayRestoreOn(member string, database int64) bool {
+	free, _ := diskSpace.Of(p.snap, target(member)) // without it, there is no room
+	need := snapshotSpace(database, true)
+	return free.least >= need || (free.most >= need && p.State.hasSpareMember())
 }
 
 // noteOwnBackup warns if the distribution's restore command would reject the snapshot.

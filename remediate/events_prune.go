@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
 // PruneEvents is the kind that deletes Events.
@@ -186,14 +187,17 @@ func (g *gate) calm() *checks.Check {
 			p.Warn(cluster.Self, "the API server took %s to read an object", checks.Seconds(h.Took.Seconds()))
 			return
 		}
+		unknown := func(t collectors.Target, gap *collectors.Gap) {
+			cannotTell(p, t, safety.Unknown{Subject: "throttling", Cause: gap, Cost: safety.Recoverable, Worst: "a throttled deletion stops the run"})
+		}
 		as, gap := checks.All(p, apiserver.Fairness)
 		if gap != nil {
-			p.Info(cluster.Self, "the API server answers; throttling is unknown: %v", gap)
+			unknown(cluster.Self, gap)
 			return
 		}
 		for _, a := range as {
 			if a.Gap != nil {
-				p.Info(a.Target, "throttling is unknown: %v", a.Gap)
+				unknown(a.Target, a.Gap)
 				continue
 			}
 			for _, l := range a.Value.Levels {
@@ -217,7 +221,9 @@ func (g *gate) writable() *checks.Check {
 		a, gap := checks.One(p, etcd.RaisedAlarms)
 		switch i := slices.IndexFunc(a.Raised, func(x etcd.Alarm) bool { return x.Type != etcd.NoSpace }); {
 		case gap != nil:
-			p.Info(etcd.Cluster, "its alarms cannot be seen from here (%s); a rejected deletion stops the run", gap.Reason)
+			cannotTell(p, etcd.Cluster, safety.Unknown{
+				Subject: "whether etcd has an alarm", Cause: gap, Cost: safety.Recoverable, Worst: "a rejected deletion stops the run",
+			})
 		case i >= 0:
 			p.Warn(etcd.Cluster, "%s is raised by %s", a.Raised[i].Type, a.Raised[i].Member)
 		default:

@@ -57,12 +57,12 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 	switch s.Kind {
 	case Snapshot:
 		if recovery { // it is the first of steps that are not to be begun either
-			return join(whole, g.halt(), g.kubernetes()), whole
+			return slices.Concat(join(whole, g.halt(), g.kubernetes()), g.roomForSnapshot(s)), whole
 		}
 		// It only reads. What forbids the others, such as a member that is down,
 		// CORRUPT or a bad version, is when a snapshot is wanted most.
 		from := []*checks.Check{g.source(s.Target.Name)}
-		return join(from, g.halt()), from
+		return slices.Concat(join(from, g.halt()), g.roomForSnapshot(s)), from
 	case DeleteEventKeys:
 		return join(whole, sane...), whole
 	case Compact:
@@ -71,7 +71,7 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		inPlace := s.Args[ArgInPlace] == "true"
 		guards = []*checks.Check{
 			g.members(), g.whole(true), g.leads(g.leader), g.alarms(noSpace), g.lag(), g.reads(), g.inflight(), g.versions(Defragment),
-			g.halt(), g.window(g.plan.Steps[i].Stall), g.kubernetes(), g.role(s.Target.Name, inPlace), g.untouched(g.plan.Steps[i]), g.rest(s.Target.Name), g.estimate(s.Target.Name, inPlace), g.disk(s.Target.Name),
+			g.halt(), g.window(g.plan.Steps[i].Stall), g.kubernetes(), g.role(s.Target.Name, inPlace), g.untouched(g.plan.Steps[i]), g.rest(s.Target.Name), g.estimate(s.Target.Name, inPlace), g.roomToDefragment(s.Target.Name),
 		}
 		if !recovery {
 			guards = append(guards, g.backup())
@@ -84,8 +84,8 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		return join(whole, append(sane, g.fit(s.Args[ArgTo]))...), after
 	case Disarm:
 		guards = join(whole, g.halt(), g.roomy())
-		if g.plan.Recipe == disarmID { // etcd-nospace has checked the disks before it defragmented
-			guards = append(guards, g.diskHasRoom())
+		if g.plan.Recipe == disarmID { // in etcd-nospace, each member has just freed the space of its old database
+			guards = append(guards, g.roomForWrites())
 		}
 		return guards, join(whole, g.disarmed(s.Args[ArgMemberID], s.Args[ArgAlarm]))
 	case VerifyWrite:

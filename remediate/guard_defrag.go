@@ -117,32 +117,6 @@ func (g *gate) estimate(name string, inPlace bool) *checks.Check {
 
 func about(d time.Duration) string { return checks.Span(d.Round(time.Second)) }
 
-// disk demands room for the copy that a defragmentation makes, where the disk
-// can be seen.
-func (g *gate) disk(name string) *checks.Check {
-	return guard("cure-disk", "the member's disk has room for a copy of its database", func(p *checks.Pass) {
-		d, gap := checks.Of(p, etcd.DataDisk, target(name))
-		st, stGap := checks.Of(p, etcd.Status, target(name))
-		switch {
-		case stGap != nil:
-			p.Unknown(target(name), stGap)
-		case gap != nil && gap.Reason == collectors.OutOfScope:
-			p.Info(target(name), "free disk space is unknown: %s", gap.Detail)
-		case gap != nil:
-			p.Unknown(target(name), gap)
-		case float64(d.Free) < diskMargin*float64(st.DBSizeInUse):
-			p.Warn(target(name), "has %s free on its disk, the copy needs %s", checks.Bytes(d.Free), checks.Bytes(int64(diskMargin*float64(st.DBSizeInUse))))
-		case d.Assumed:
-			p.Info(target(name), "free disk space is unknown: its --data-dir cannot be read")
-		default:
-			p.OK(target(name), "has %s free on its disk", checks.Bytes(d.Free))
-		}
-	}, etcd.DataDisk, etcd.Status)
-}
-
-// diskMargin is how much room a copy gets, of what is in use.
-const diskMargin = 1.2
-
 // growth is the step by which a database file grows with the first write after
 // it was rewritten: bbolt's AllocSize.
 const growth = 16 << 20

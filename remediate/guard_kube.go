@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
 // kubernetes demands that what depends on etcd is well: the API server answers
@@ -22,7 +23,7 @@ func (g *gate) kubernetes() *checks.Check {
 		mayBeSlow := staysSlow || g.leaderExplains(p, slowRead)
 		switch {
 		case mayBeSlow && cmp.Or(gap, leaseGap) != nil && isAtMostLate(gap) && isAtMostLate(leaseGap):
-			p.Info(etcd.Cluster, "a request to the API server timed out")
+			p.Info(etcd.Cluster, "a request to the API server timed out, as the slow leader explains")
 			return
 		case gap != nil && !g.plan.NeedsKubernetes():
 			p.Info(etcd.Cluster, "the API server does not answer, and this plan does not need it")
@@ -38,6 +39,12 @@ func (g *gate) kubernetes() *checks.Check {
 			return
 		case leaseGap != nil && leaseGap.Reason != collectors.Forbidden && leaseGap.Reason != collectors.Absent:
 			p.Unknown(etcd.Cluster, leaseGap)
+			return
+		case leaseGap != nil:
+			cannotTell(p, etcd.Cluster, safety.Unknown{
+				Subject: "the state of the control plane's Leases", Cause: leaseGap, Cost: safety.Recoverable,
+				Worst: "a pause can restart the active scheduler or controller manager",
+			})
 			return
 		}
 		for _, l := range held.Leases {

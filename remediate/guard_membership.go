@@ -31,7 +31,7 @@ func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
 	}
 	switch a.Kind {
 	case Snapshot:
-		return join(guards, g.source(a.Target.Name)), clears
+		return slices.Concat(join(guards, g.source(a.Target.Name)), g.roomForSnapshot(a)), clears
 	case MoveLeader:
 		return join(guards, g.window(0), g.fit(a.Args[ArgTo])), join(clears, g.follows())
 	case StopMember:

@@ -39,7 +39,7 @@ func (g *gate) node() *checks.Check {
 const walReserve = 256 << 20
 
 func (g *gate) space() *checks.Check {
-	return g.nodeGuard("cure-disk", "a new database fits beside the old one", func(p *checks.Pass, n staticetcd.Node) string {
+	return g.nodeGuard(diskID, "a new database fits beside the old one", func(p *checks.Pass, n staticetcd.Node) string {
 		members, _ := checks.All(p, etcd.Status) // cure-survivors demands them
 		for _, m := range members {
 			if need := m.Value.DBSize + walReserve; n.FreeBytes < need {

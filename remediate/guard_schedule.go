@@ -1,12 +1,14 @@
 package remediate
 
 import (
+	"cmp"
 	"strconv"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
 // halt demands that nobody forbids cures.
@@ -20,11 +22,19 @@ func (g *gate) halt() *checks.Check {
 		case h.On:
 			p.Warn(etcd.Cluster, "the ConfigMap kube-system/%s halts remediation", cluster.HaltName)
 		case (gap != nil || kubeGap != nil) && g.plan.Recipe == snapshotID:
-			p.Info(etcd.Cluster, "unknown whether remediation is halted; a snapshot changes nothing")
+			cannotTell(p, etcd.Cluster, safety.Unknown{
+				Subject: "whether remediation is halted", Cause: cmp.Or(gap, kubeGap), Cost: safety.Recoverable,
+				Worst: "a snapshot changes no data",
+			})
 		case gap != nil:
 			p.Unknown(etcd.Cluster, gap)
 		case kubeGap != nil && g.plan.NeedsKubernetes():
 			p.Unknown(etcd.Cluster, kubeGap)
+		case kubeGap != nil: // nobody could delete the ConfigMap now, so it must not block a recovery
+			cannotTell(p, etcd.Cluster, safety.Unknown{
+				Subject: "the halt ConfigMap", Cause: kubeGap, Cost: safety.Recoverable,
+				Worst: "without an API server, only the etcd key " + etcd.HaltKey + " halts remediation",
+			})
 		default:
 			p.OK(etcd.Cluster, "neither the key %s nor the ConfigMap kube-system/%s exists", etcd.HaltKey, cluster.HaltName)
 		}

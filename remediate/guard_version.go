@@ -142,7 +142,7 @@ var cautions = []caution{
 	{Compact, etcd.Fixed{4: 36, 5: 18}, "a watch that begins at the revision of a compaction may miss a deletion", "etcd #19251"},
 	{MoveLeader, etcd.Fixed{4: 31, 5: 13}, "a leader that was replaced may revoke leases that are alive", "etcd #17465"},
 	{Defragment, etcd.Fixed{4: 19, 5: 3}, "a defragmented member forgets settings of its database until it restarts", "etcd #13713"},
-	{Defragment, etcd.Fixed{4: 35, 5: 17}, "a member exits if its defragmentation fails, for example on a full disk", "etcd #18843"},
+	{Defragment, exitsIfDefragFails, "a member exits if its defragmentation fails, for example on a full disk", "etcd #18843"},
 }
 
 // caution notes what is known of the versions that run about what is planned.

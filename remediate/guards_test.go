@@ -30,12 +30,14 @@ func whole() *txtar.Archive {
 		add(at+"/kv/range?key=health", "elapsed: 5ms\n{}")
 		add(at+"/kv/range?key=health&serializable=true", "elapsed: 1ms\n{}")
 		add(at+"/kv/range?key=/ktriage/&prefix=true&limit=1000", fmt.Sprintf(`{"header":{"cluster_id":7,"member_id":%d}}`, i))
+		add(at+"/kv/tenants?prefix=%2Fregistry", "[]")
 		add(at+"/maintenance/status", status(i, nil))
 		add(fmt.Sprintf("get config:/disk/10.0.0.1%d/var/lib/etcd", i), "gap: out of scope: not an address of this machine")
 		for _, look := range []string{"first", "last"} {
 			add(fmt.Sprintf("scrape pod+http://cp-%d@kube-system/etcd-cp-%d:2381/metrics #%s", i, i, look), metrics(i, nil))
 		}
 	}
+	add("get config:/selected-cluster", `{"none":true}`)
 	add("get kube:/api/v1/namespaces/kube-system/configmaps/ktriage-halt", "gap: absent: not found")
 	add("list kube:/apis/coordination.k8s.io/v1/leases?fieldSelector=metadata.namespace%21%3Dkube-node-lease", `apiVersion: coordination.k8s.io/v1
 kind: Lease
@@ -280,7 +282,7 @@ metadata: {namespace: kube-system, name: kube-scheduler}
 spec: {holderIdentity: cp-1_x, leaseDurationSeconds: 15, renewTime: "2026-01-02T03:03:53.000000Z"}`}, "was not renewed for 12s (lease duration 15s)"},
 		{"outside of the window", Options{Window: inOneHour}, nil, "it is Fri 03:04, the window is 01:00-02:00 UTC"},
 		{"longer than allowed", Options{MaxStall: Duration(2 * time.Second)}, nil, "would block for about 3s, --max-stall is 2s"},
-		{"no room for a copy", Options{}, map[string]string{disk2: `{"free":300000000,"size":900000000}`}, "has 286 MiB free on its disk, the copy needs 360 MiB"},
+		{"no room for a copy", Options{}, map[string]string{disk2: `{"free":300000000,"size":900000000}`}, "has only 286 MiB free on its disk, and needs 360 MiB"},
 		{"no recent snapshot", Options{RequireSnapshot: Duration(time.Hour), SnapshotAt: checktest.Now.Add(-2 * time.Hour)}, nil, "is 2h old, --require-snapshot is 1h"},
 		{"no snapshot at all", Options{RequireSnapshot: Duration(time.Hour)}, nil, "no snapshot is known here"},
 		{"a member that is none", Options{Members: []string{"cp-9"}}, nil, `there is no member "cp-9"`},
@@ -471,7 +473,7 @@ func TestGuardsReadOnlyWhatIsCollected(t *testing.T) {
 		change := deadBackends
 		switch r {
 		case &NoSpace, &DisarmNoSpace:
-			change = nospace
+			change = merged(nospace, replies{cadvisor(1): fileSystems(50, 20), cadvisor(2): fileSystems(50, 20)})
 		case &EventsPrune:
 			change = oldEvents()
 		}

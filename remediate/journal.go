@@ -118,11 +118,14 @@ type Standing struct {
 	Sizes map[int]map[string]float64
 	Took  map[int]time.Duration
 	Ended bool
+
+	Outcomes map[int]Outcome // of the steps that were carried out
 }
 
 // Stands tells how far a plan got.
 func Stands(rs []Record) Standing {
 	s := Standing{Done: map[int]bool{}, Acted: map[int]bool{}, Open: map[int]bool{}, Sizes: map[int]map[string]float64{}, Took: map[int]time.Duration{}}
+	s.Outcomes = map[int]Outcome{}
 	for _, r := range rs {
 		switch {
 		case r.Step == 0:
@@ -132,6 +135,7 @@ func Stands(rs []Record) Standing {
 			s.Sizes[r.Step] = r.Before
 		case r.Event == Acted:
 			s.Acted[r.Step] = true
+			s.Outcomes[r.Step] = r.Outcome
 			s.Took[r.Step] = time.Duration(r.Seconds * float64(time.Second))
 		case r.Event == Done || r.Event == Skipped:
 			s.Done[r.Step] = true

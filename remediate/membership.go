@@ -75,7 +75,7 @@ const peerWindow = 3 * time.Second
 const kubeletDelay = Duration(10 * time.Second)
 
 func membershipFacts(Options, time.Time) []collectors.Any {
-	return append(stateFacts(), etcd.TimedReads, etcd.UpkeepKeys, etcd.PeerMetrics, cluster.Instances, dataConsistency, recovery.Surveyed)
+	return append(stateFacts(), etcd.TimedReads, etcd.UpkeepKeys, etcd.PeerMetrics, cluster.Instances, dataConsistency, recovery.Surveyed, diskSpace)
 }
 
 // repairHint is the way on when another member must be dealt with first.

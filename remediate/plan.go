@@ -40,6 +40,7 @@ const (
 	ArgMemberID  = "memberID"  // of Disarm: in hexadecimal
 	ArgFile      = "file"      // of Snapshot
 	ArgNodeFile  = "nodeFile"  // of Snapshot through exec, instead of ArgFile: a path in the member's container
+	ArgNoRestore = "noRestore" // of Snapshot through exec: "true" if the disk may lack room to verify it by a trial restore
 	ArgKeepSince = "keepSince" // of a resumed Snapshot: an intact ArgFile written after this time is the step's own
 )
 
@@ -124,6 +125,8 @@ type State struct {
 	Down      []string      `json:"down,omitempty"` // voters that do not answer
 	// Kubernetes says that the API server answered: then it has to all along.
 	Kubernetes bool `json:"kubernetes"`
+	// UID is that of the kube-system Namespace in this etcd. It is empty if there is none, or none could be read.
+	UID string `json:"uid,omitempty"`
 }
 
 // A MemberState is who a member is.
@@ -193,16 +196,20 @@ func Read(r io.Reader) (*Plan, error) {
 	return &p, nil
 }
 
-// sameGuards compares a step's guards with those that a plan lists. Earlier releases lack the invariants.
+// laterGuards are those that earlier releases did not list for some steps. They run all the same.
+var laterGuards = []checks.ID{invariantsID, diskID}
+
+// sameGuards compares a step's guards with those that a plan lists.
 func sameGuards(now, listed []checks.ID) bool {
-	return slices.Equal(now, listed) || slices.Equal(slices.DeleteFunc(now, func(id checks.ID) bool { return id == invariantsID }), listed)
+	isNew := func(id checks.ID) bool { return slices.Contains(laterGuards, id) && !slices.Contains(listed, id) }
+	return slices.Equal(slices.DeleteFunc(now, isNew), listed)
 }
 
 // Differences tells what of the state changed between making a plan and now.
 func (s State) Differences(now State) []string {
 	var out []string
-	if s.ClusterID != now.ClusterID {
-		return []string{fmt.Sprintf("this is another cluster: the plan is for %s, here is %s", s.ClusterID, now.ClusterID)}
+	if other := s.otherCluster(now); other != "" {
+		return []string{other}
 	}
 	for _, m := range s.Members {
 		switch n, ok := now.Member(m.Name); {

@@ -83,16 +83,6 @@ func TestManualCommandConnectsAsTheRunDid(t *testing.T) {
 	}
 }
 
-func TestPlanNamesTheDisksThatItCannotSee(t *testing.T) {
-	p, err := make3(t, &Defrag, Options{}, map[string]string{disk2: `{"free":9000000000,"size":9000000000}`})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "free disk space on cp-1 and cp-3 from here") || strings.Contains(notes, "cp-2") {
-		t.Errorf("got %s", notes)
-	}
-}
-
 func TestDefragRateIsTheSlowestMeasured(t *testing.T) {
 	var records []Record
 	for i, m := range []struct{ inUse, seconds float64 }{{1 << 30, 8}, {1 << 30, 4}, {1 << 20, 60}} {

@@ -82,11 +82,10 @@ func (r *Recipe) ReadState(s *collectors.Snapshot) (State, error) {
 }
 
 func etcdFacts() []collectors.Any {
-	return []collectors.Any{
-		etcd.Members, etcd.Status, etcd.RaisedAlarms, cluster.Halted, etcd.DB, etcd.TimedReads, etcd.DefragDoubts,
-		etcd.Versions, etcd.UpkeepKeys, etcd.DataDisk, etcd.HistoryMetrics, etcd.CompactorTurn, leases.Leases, apiserver.Instances,
-		etcd.OverrideAlarms, etcd.RootRole, operatorDefrags, memberDelays,
-	}
+	return append(stateFacts(),
+		etcd.DB, etcd.TimedReads, etcd.DefragDoubts, etcd.Versions, etcd.UpkeepKeys, diskSpace, etcd.HistoryMetrics,
+		etcd.CompactorTurn, leases.Leases, apiserver.Instances, etcd.OverrideAlarms, operatorDefrags, memberDelays,
+	)
 }
 
 // A Refusal is why no plan is made.
@@ -113,6 +112,8 @@ type planner struct {
 
 	preview bool
 	unsure  bool // it has no steps because it lacks a fact
+
+	unchecked []checks.Finding // of the guards that let a step go on without an answer
 }
 
 // Make makes a plan of a snapshot. A plan without steps says in its notes why
@@ -143,6 +144,12 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		}
 		return nil, &Refusal{fmt.Errorf("the state of %s is not known: %w", map[bool]string{false: "etcd", true: "the cluster"}[r.Kube], err), hint}
 	}
+	// A replacement is for the cluster of this node's files, which cure-invariants compares with etcd.
+	if !r.Kube && r.ID != replaceID && !preview {
+		if err := Identify(s); err != nil {
+			return nil, err
+		}
+	}
 	p := &Plan{Schema: schema, Tool: tool, Recipe: r.ID, Created: s.At.UTC().Truncate(time.Millisecond), ValidFor: DefaultValid, Options: o, State: st}
 	pl := &planner{Plan: p, snap: s, gate: newGate(p), preview: preview}
 	if err := pl.allPresent(); err != nil {
@@ -152,9 +159,6 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		return nil, err
 	}
 	pl.caution()
-	if m, _ := etcd.Members.One(s); !r.Kube && st.Kubernetes && m.Match != etcd.SameStore && len(p.Steps) > 0 {
-		pl.note("this etcd's data could not be compared with the API server's: check the members named above")
-	}
 	for i := range p.Steps {
 		if err := r.checkInvariants(s, o, p.Steps[i].Action.Kind); err != nil && !preview {
 			return nil, err
@@ -166,6 +170,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		}
 		pl.gate.done(p.Steps[i].Action, 0)
 	}
+	pl.noteUnchecked()
 	if len(p.Steps) > 0 && !r.Kube && !p.tolerates(unfinishedUpgrade) {
 		if err := pl.upgraded(); err != nil {
 			return nil, err
@@ -188,6 +193,9 @@ func (p *planner) foresee(i int, guards []*checks.Check) error {
 	for n, f := range findings {
 		if i > 0 && f.Gap == nil && (slices.Contains(later, f.Check) || f.Check == "cure-alarms") {
 			findings[n].Status = checks.OK
+		}
+		if slices.Contains(f.Marks, uncheckedMark) {
+			p.unchecked = append(p.unchecked, f)
 		}
 	}
 	if p.preview {
@@ -225,6 +233,7 @@ var hints = map[checks.ID]string{
 	downID:                 "fix the network path from here; to retire the member, stop its etcd first",
 	"cure-consistent":      "save a snapshot of each member, then see ktriage explain etcd-hash-divergence",
 	"cure-room":            "ktriage doctor shows what fills the database, and how to make room",
+	diskID:                 "free some space on that disk; if a snapshot needs it, --no-snapshot goes on without one",
 	"cure-stall":           "allow more with --max-stall",
 	"cure-window":          "wait for the window, or give another --window",
 	"cure-min-interval":    "lower --min-interval",

@@ -13,7 +13,7 @@ import (
 
 // stateFacts lists what a State is read from.
 func stateFacts() []collectors.Any {
-	return []collectors.Any{etcd.Members, etcd.Status, etcd.RaisedAlarms, cluster.Halted, etcd.RootRole}
+	return append(identityFacts(), etcd.Members, etcd.Status, etcd.RaisedAlarms, cluster.Halted, etcd.RootRole)
 }
 
 func hex64(id uint64) string { return strconv.FormatUint(id, 16) }
@@ -38,7 +38,7 @@ func ReadState(s *collectors.Snapshot) (State, error) {
 		return State{}, collectors.Gapf(collectors.Malformed, "etcd's revisions differ from those of the selected API server").
 			Of(etcd.WrongCluster).With("after a restore, restart the API servers; to use etcd alone, pass --kubeconfig /dev/null")
 	}
-	st := State{ClusterID: hex64(m.ID)}
+	st := State{ClusterID: hex64(m.ID), UID: clusterUID(s)}
 	var leaders []uint64
 	for _, x := range m.Members {
 		ms := MemberState{Name: x.Name, ID: hex64(x.ID), Client: x.Client}

@@ -35,7 +35,7 @@ func (p *Plan) RunsUnderNoSpace() bool { return p.tolerates(noSpaceAlarm) }
 func (p *Plan) RunsUnderFailingWebhook() bool { return p.tolerates(failingWebhook) }
 
 func (p *Plan) tolerates(s symptom) bool {
-	if othersHaveQuorum := len(p.State.Members)-len(p.State.Down)-1 >= p.State.quorum(); s == slowLeader && !othersHaveQuorum {
+	if s == slowLeader && !p.State.hasSpareMember() {
 		return false // the election and every later write would wait for the slow member
 	}
 	return tolerated[p.Recipe]&s != 0

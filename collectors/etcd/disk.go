@@ -27,6 +27,9 @@ var DataDisk = &collectors.Fact[Disk]{
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		m := member(s, t)
 		host, _, _ := net.SplitHostPort(m.Client)
+		if !usable(m.Client) && m.Peer != "" { // as on k0s, whose members advertise a loopback address to clients
+			host, _, _ = net.SplitHostPort(m.Peer)
+		}
 		dir := DataDir(s, t).Hint()
 		return []collectors.Request{{Verb: collectors.Get, URL: "config:" + (&url.URL{Path: "/disk/" + host + dir}).EscapedPath()}}
 	},

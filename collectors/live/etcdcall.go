@@ -56,6 +56,8 @@ func etcdCall(name string, q url.Values) (rpc, error) {
 		return rangeCall(q)
 	case "kv/identify":
 		return identifyCall(q)
+	case "kv/tenants":
+		return tenantsCall(q), nil
 	case "kv/trace":
 		return traceCall(q)
 	case "kv/compacted":

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,33 +57,43 @@ func identifyCall(q url.Values) (rpc, error) {
 // maxDirectories bounds the search for an --etcd-prefix that no pod shows.
 const maxDirectories = 32
 
-// search tries the parents of the first key of each directory as the prefix,
-// since several clusters may share one etcd. It returns found unless it learns more.
+// search looks for the store under other prefixes, since several clusters may share one etcd. It returns found unless
+// it learns more.
 func (f fingerprint) search(ctx context.Context, kv pb.KVClient, found etcd.Match) etcd.Match {
+	_ = searchPrefixes(ctx, kv, func(prefix string) (bool, error) { // an error ends the search
+		if found == etcd.SameStore || found == etcd.DivergedStore {
+			return true, nil
+		}
+		match, err := f.compare(ctx, kv, prefix)
+		found = cmp.Or(match, found)
+		return match != "", err
+	})
+	return found
+}
+
+// searchPrefixes calls holdsCluster for the parents of the first key of each directory, from the deepest up to the
+// first that holds one.
+func searchPrefixes(ctx context.Context, kv pb.KVClient, holdsCluster func(prefix string) (bool, error)) error {
 	from := "/"
 	for range maxDirectories {
 		// "0" is the byte after "/".
 		next, err := firstKey(ctx, kv, &pb.RangeRequest{Key: []byte(from), RangeEnd: []byte("0"), KeysOnly: true})
 		if err != nil || next == nil {
-			break
+			return err
 		}
 		from = string(next.Key) + "\x00"
 		for dir := path.Dir(string(next.Key)); dir != "/"; dir = path.Dir(dir) {
 			from = dir + "0"
-			match, err := f.compare(ctx, kv, dir)
+			holds, err := holdsCluster(dir)
 			if err != nil {
-				return found
+				return err
 			}
-			if match == etcd.OtherStore {
-				found = match
+			if holds {
 				break
-			}
-			if match != "" {
-				return match
 			}
 		}
 	}
-	return found
+	return nil
 }
 
 // compare checks the store under one prefix. It returns "" if there is none.

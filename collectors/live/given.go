@@ -30,6 +30,8 @@ func (s *Source) askGiven(way string, u *url.URL) (*collectors.Reply, *collector
 			return nil, gap
 		}
 		return asJSON(way, k.given)
+	case "/selected-cluster":
+		return asJSON(way, s.selection())
 	case "/vantage":
 		if _, gap := s.kube(); gap != nil {
 			return nil, gap

@@ -15,10 +15,7 @@ func (s *Source) selectsOwnNode(found keyring) bool {
 	if gap != nil {
 		return s.selectsNoCluster()
 	}
-	trusted := k.config.CAData
-	if len(trusted) == 0 {
-		trusted, _ = readSmall("", k.config.CAFile) // without a CA, the address decides
-	}
+	trusted := k.trustedCA() // without a CA, the address decides
 	files := []string{filepath.Join(filepath.Dir(found.ca), "../ca.crt")}
 	if p := found.profile; p != nil {
 		files = append([]string{distro.Path(s.config.home(p), p.Node.CA)}, files...)
@@ -33,6 +30,15 @@ func (s *Source) selectsOwnNode(found keyring) bool {
 		}
 	}
 	return isOurs(k.base.Hostname())
+}
+
+// trustedCA returns the kubeconfig's CA bundle, or nothing.
+func (k *kube) trustedCA() []byte {
+	if len(k.config.CAData) > 0 {
+		return k.config.CAData
+	}
+	bundle, _ := readSmall("", k.config.CAFile)
+	return bundle
 }
 
 // selectsNoCluster tells an absent kubeconfig from a broken one or a mistyped context.

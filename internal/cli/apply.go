@@ -19,11 +19,13 @@ func (a *app) apply() *cobra.Command {
 		Use:   "apply PLAN.json",
 		Short: "Apply a saved plan, one guarded step at a time",
 		Long: `Apply a plan saved by ktriage plan or fix. Guards run on fresh data before each
-step; a failed or unknown guard stops the run. After each step, ktriage waits
-until all members are healthy.
+step. A failed guard stops the run. So does one without an answer, if data or
+quorum is at stake. After each step, ktriage waits until all members are healthy.
 
 Ctrl-C stops between steps. --resume continues a stopped or killed run from its
-journal. --dry-run reports whether the next step would start now.
+journal. If objects were deleted since a plan of etcd-nospace was made, and the
+database is still too full, it compacts and defragments again.
+--dry-run reports whether the next step would start now.
 
 Exit codes: 0 done, 4 refused with nothing changed, 5 stopped partway, 64 usage
 error.`,
@@ -74,7 +76,16 @@ func (a *app) carryOut(cmd *cobra.Command, s *maintain.Session, p *remediate.Pla
 		}
 	}
 	if err := s.Apply(cmd.Context(), p, resume); err != nil {
-		return refused(err)
+		if !resume {
+			return refused(err)
+		}
+		next := s.Replan(cmd.Context(), p, err)
+		if next == nil {
+			return refused(err)
+		}
+		a.Note("etcd has changed since this plan was made, so a new plan compacts and defragments again")
+		a.showPlan(a.Connection, next, s.Verbose)
+		return a.carryOut(cmd, s, next, false)
 	}
 	fmt.Fprintf(a.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
 	return nil

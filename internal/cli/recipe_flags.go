@@ -69,7 +69,7 @@ func (f *recipeFlags) addOptions(fs *pflag.FlagSet) {
 	fs.Var(durationValue{&o.MaxStall}, "max-stall", "refuse a step whose estimated pause is longer")
 	f.settle = fs.VarPF(durationValue{&o.Settle}, "settle", "", "minimum pause between members; etcd-nospace pauses only if this is set")
 	fs.Var(durationValue{&o.SettleLimit}, "settle-timeout", "maximum wait for all members to be healthy after a step")
-	fs.Var(durationValue{&o.RequireSnapshot}, "require-snapshot", "refuse unless the state directory holds a snapshot at most this old")
+	fs.Var(durationValue{&o.RequireSnapshot}, "require-snapshot", "refuse unless the state directory holds a snapshot of this cluster at most this old")
 	fs.Int64Var(&o.Quota, "quota-backend-bytes", 0, "etcd's quota in `bytes`, for members that do not report it")
 	fs.BoolVar(&o.NoSnapshot, "no-snapshot", false, "save no snapshot first")
 	fs.BoolVar(&o.AllowSmall, "allow-single-member", false, "proceed with fewer than three voting members; all clients pause")

@@ -22,6 +22,7 @@ func (a *app) planRecipe(cmd *cobra.Command, f *recipeFlags, r *remediate.Recipe
 		return nil, nil, err
 	}
 	s.Verbose = f.verbose
+	s.Cluster = a.wanted
 	p, err := f.plan(cmd.Context(), s, r)
 	if err == nil {
 		return s, p, nil

@@ -3,14 +3,19 @@ package integration
 import (
 	"crypto/tls"
 	"fmt"
+	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/cli"
@@ -80,20 +85,91 @@ func TestLockUnderAnAlarm(t *testing.T) {
 			_, err = c.client.Revoke(within(t), lease)
 			succeed(t, err)
 			c.setAlarm(pb.AlarmRequest_ACTIVATE, alarm)
+			_, err = c.client.RoleAdd(within(t), "ktriage-lock 1700000000 killed long ago")
+			succeed(t, err)
 			first, err := c.lockAs("first")
 			succeed(t, err)
-			second, err := c.lockAs("second")
-			succeed(t, err)
+			_, err = c.lockAs("second")
+			wantHeldBy("first", err)
 			succeed(t, first.Held())
 
 			c.setAlarm(pb.AlarmRequest_DEACTIVATE, alarm)
 			succeed(t, first.Held())
-			wantHeldBy("first", second.Held())
+			_, err = c.lockAs("second")
+			wantHeldBy("first", err)
 			first.Release()
-			if got := c.lockHolder(); got != "" {
-				t.Errorf("the key is still held by %s", got)
+			roles, err := c.client.RoleList(within(t))
+			succeed(t, err)
+			if got := c.lockHolder(); got != "" || len(roles.Roles) > 0 {
+				t.Errorf("the key is still held by %q, or the roles %q are left", got, roles.Roles)
 			}
 		})
+	}
+}
+
+func TestRunsThatStartTogetherUnderAnAlarm(t *testing.T) {
+	c := newEtcdCluster(t, 1, 0)
+	c.setAlarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE)
+	var holders atomic.Int32
+	var runs sync.WaitGroup
+	for i := range 8 {
+		runs.Go(func() {
+			if _, err := c.lockAs(fmt.Sprint("run ", i)); err == nil {
+				holders.Add(1)
+			}
+		})
+	}
+	runs.Wait()
+	if got := holders.Load(); got > 1 {
+		t.Errorf("%d runs hold the lock", got)
+	}
+}
+
+func TestRecoveryTakesOverFromItsKilledRun(t *testing.T) {
+	p := newEtcdCluster(t, 1, 8<<20).patient()
+	p.fill()
+	killed, _ := p.spawn(func(all string, run *os.Process) {
+		if strings.Contains(all, "step 2 of") {
+			run.Kill()
+		}
+	}, fixNoSpace...)
+	killed.Wait()
+	if _, err := p.lockAs("another machine"); err == nil {
+		t.Error("the killed run left no lock")
+	}
+	p.mustRun(0, fixNoSpace...)
+}
+
+func TestRecoveryRespectsTheLease(t *testing.T) {
+	p := newEtcdCluster(t, 1, 0).patient()
+	p.mustPut("/registry/namespaces/kube-system", "uid-a")
+	p.setAlarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE)
+	mux := p.selectAPIServer("uid-a").Config.Handler.(*http.ServeMux)
+	mux.HandleFunc("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/ktriage", func(w http.ResponseWriter, _ *http.Request) {
+		const lease = `{"spec":{"holderIdentity":"someone@else","leaseDurationSeconds":600,"renewTime":%q}}`
+		fmt.Fprintf(w, lease, time.Now().UTC().Format(metav1.RFC3339Micro))
+	})
+	p.says(cli.ExitRefused, "the Lease kube-system/ktriage is held by someone@else", fixNoSpace...)
+}
+
+func TestResumeFreesWhatWasDeletedMeanwhile(t *testing.T) {
+	// With the larger values, the database can end below 90% of the quota, and etcd then raises the alarm again.
+	for _, size := range []int{64 << 10, 256 << 10} {
+		p := newEtcdCluster(t, 1, 8<<20).patient()
+		var err error
+		for i := 0; err == nil; i++ {
+			_, err = p.client.Put(within(t), fmt.Sprint("/registry/live/", i), strings.Repeat("x", size))
+		}
+		_, stderr := p.mustRun(cli.ExitStopped, fixNoSpace...)
+		plan := regexp.MustCompile(`--resume (\S+)`).FindStringSubmatch(stderr)[1]
+		if _, stderr = p.mustRun(cli.ExitStopped, "apply", "--resume", plan); strings.Contains(stderr, "defragments again") {
+			t.Errorf("nothing was deleted, but it made a new plan:\n%s", stderr)
+		}
+
+		_, err = p.client.Delete(within(t), "/registry/live/", clientv3.WithPrefix())
+		succeed(t, err)
+		p.says(0, "compacts and defragments again", "apply", "--resume", plan)
+		p.mustPut("/registry/again", "x")
 	}
 }
 

@@ -265,7 +265,9 @@ type patient struct {
 }
 
 func (c *etcdCluster) patient() *patient {
-	return &patient{etcdCluster: c, home: c.t.TempDir(), now: time.Now}
+	home := c.t.TempDir()
+	succeed(c.t, os.WriteFile(filepath.Join(home, "kubeconfig"), nil, 0o600))
+	return &patient{etcdCluster: c, home: home, now: time.Now}
 }
 
 // args adds how the cluster is reached, and pauses that suit a test.
@@ -275,7 +277,7 @@ func (p *patient) args(args ...string) []string {
 	if endpoints == nil {
 		endpoints = p.endpoints()
 	}
-	// The kubeconfig exists only if the test has started an API server.
+	// The kubeconfig is empty unless the test has started an API server.
 	out = append(out, "--etcd-endpoints", strings.Join(endpoints, ","), "--kubeconfig", filepath.Join(p.home, "kubeconfig"))
 	if args[0] == "doctor" || args[0] == "etcd" {
 		return out

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
@@ -123,9 +124,34 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 		if s.HostRoot != "" {
 			hint += " --host-root " + command.Quote(s.HostRoot)
 		}
+		if denied, ok := errors.AsType[*remediate.Denied](err); ok && denied.Finding.Gap != nil && denied.Finding.Gap.Remedy != "" {
+			hint = denied.Finding.Gap.Remedy + "\n" + hint
+		}
+		if unknown, ok := errors.AsType[*safety.Unknown](err); ok { // a resumed run would stop there again
+			hint = unknown.Access
+		}
 		return &remediate.Refusal{Err: s.worded(err), Hint: hint}
 	}
 	return s.worded(err)
+}
+
+// Replan returns the plan that takes over from a resumed one which has stopped with err, or nil. A plan compacts only
+// up to its own revision, so it cannot free the space of objects that were deleted after it was made.
+func (s *Session) Replan(ctx context.Context, p *remediate.Plan, err error) *remediate.Plan {
+	if !p.StoppedForRoom(err) {
+		return nil
+	}
+	o := p.Options
+	o.NoSnapshot, o.DeleteEvents = true, false // those steps are done
+	next, err := s.Plan(ctx, &remediate.NoSpace, o)
+	if err != nil {
+		s.Note("no new plan can be made: %v", err)
+		return nil
+	}
+	if !next.Continues(p) {
+		return nil
+	}
+	return next
 }
 
 // kubeWriter returns nil without an API server; the run then has no Lease and leaves no Event.

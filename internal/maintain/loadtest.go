@@ -60,6 +60,9 @@ func LoadTest(ctx context.Context, env *run.Env, opts run.Options, state string,
 		return nil, fmt.Errorf("the load is refused, and nothing was written: %w", err)
 	}
 	of, err := recipe.ReadState(before)
+	if err == nil {
+		err = remediate.Identify(before)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the load is refused, and nothing was written: %w", err)
 	}

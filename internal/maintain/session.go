@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -28,6 +29,8 @@ type Session struct {
 	Now      func() time.Time
 	Note     func(format string, a ...any) // reports progress
 	Verbose  bool                          // progress and refusals name guards
+	// Cluster, unless it is zero, is the only cluster that plans are made for.
+	Cluster clusterid.Identity
 
 	source   *live.Source           // of the latest collection; knows how etcd is reached
 	last     *collectors.Collection // the latest collection; nil if it had a window
@@ -121,10 +124,13 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkStoredCluster(r, snap); err != nil {
+		return nil, err
+	}
 	if r.Kube {
 		o.SaveTo = filepath.Join(s.StateDir, "saved")
 	} else if st, err := r.ReadState(snap); err == nil { // Make reports the error
-		o.SnapshotAt = newestSnapshot(snapshots)
+		o.SnapshotAt = newestSnapshot(snapshots, st)
 		o.DefragRate = s.defragRate(st.ClusterID)
 		seen := sights(s.StateDir, st.ClusterID, remediate.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
 		if r == &remediate.CompactHistory {

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -48,15 +50,22 @@ func (s *Session) rememberDefragRate(cluster string, records []remediate.Record)
 	}
 }
 
-// newestSnapshot is when the last snapshot in a directory was made; zero if there is none.
-func newestSnapshot(dir string) (at time.Time) {
+// newestSnapshot is when the last snapshot of a cluster in a directory was made; zero if there is none. One directory
+// serves all clusters of a workstation.
+func newestSnapshot(dir string, cluster remediate.State) (at time.Time) {
 	files, _ := filepath.Glob(filepath.Join(dir, "*.db"))
 	for _, f := range files {
-		if st, err := os.Stat(f); err == nil && st.ModTime().After(at) {
+		if st, err := os.Stat(f); err == nil && st.ModTime().After(at) && isSnapshotOf(f, cluster) {
 			at = st.ModTime().UTC().Truncate(time.Second)
 		}
 	}
 	return at
+}
+
+// isSnapshotOf reports whether a file is a database that lists one of a cluster's members.
+func isSnapshotOf(file string, cluster remediate.State) bool {
+	ids, _ := boltfile.MemberIDs(file) // a file that cannot be read is no backup
+	return slices.ContainsFunc(cluster.Members, func(m remediate.MemberState) bool { return slices.Contains(ids, m.ID) })
 }
 
 // PlanJSON returns the content of a plan file.

@@ -159,7 +159,7 @@ func (p *process) text() string {
 func ktriage(t *testing.T, c *cluster, dir string, each func(string, *process), args ...string) *process {
 	t.Helper()
 	p := &process{done: make(chan struct{})}
-	args = append(args, "--etcd-endpoints", strings.Join(c.endpoints(), ","), "--state-dir", dir, "--kubeconfig", "/nonexistent")
+	args = append(args, "--etcd-endpoints", strings.Join(c.endpoints(), ","), "--state-dir", dir, "--kubeconfig", os.DevNull)
 	if args[0] != "apply" {
 		args = append(args, "--rule", "free > 22*MiB", "--settle", "0s", "--settle-timeout", "15s", "--without-kubernetes")
 	}

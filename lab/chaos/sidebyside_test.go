@@ -385,7 +385,7 @@ func compare(t *testing.T, c *cluster, tool string, dies bool, watched time.Dura
 	if ours {
 		program = os.Getenv("KTRIAGE_BIN")
 		fix := func(recipe string, flags ...string) []string {
-			return slices.Concat([]string{"fix", recipe, "--yes", "--without-kubernetes", "--kubeconfig", "/nonexistent", "--etcd-endpoints", strings.Join(c.endpoints(), ","), "--state-dir", t.TempDir()}, flags)
+			return slices.Concat([]string{"fix", recipe, "--yes", "--without-kubernetes", "--kubeconfig", os.DevNull, "--etcd-endpoints", strings.Join(c.endpoints(), ","), "--state-dir", t.TempDir()}, flags)
 		}
 		if tool == compacting {
 			if out, err := exec.Command(program, fix("etcd-compact", "--aggressive")...).CombinedOutput(); err != nil {

@@ -9,4 +9,4 @@ import (
 
 func lockFile(*os.File) error { return nil }
 
-func room(string) (int64, error) { return 0, errors.New("not supported on this system") }
+func room(string) (int64, error) { return 0, errors.ErrUnsupported }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -59,8 +60,8 @@ type KubeLock interface {
 }
 
 // Acquire takes the locks. Under NOSPACE or CORRUPT the key in etcd cannot be
-// written. It is read instead, now and at each call of Held, which takes it once
-// the alarm is disarmed.
+// written, so a role in etcd takes its place. Each call of Held reads the key, and
+// takes it once the alarm is disarmed.
 func (a *Actuator) Acquire(ctx context.Context, dir, holder string, kube KubeLock) (*Lock, error) {
 	l := &Lock{}
 	if err := l.takeFile(dir, a.config.State.ClusterID, holder); err != nil {
@@ -83,7 +84,7 @@ func (l *Lock) takeShared(ctx context.Context, a *Actuator, holder string, kube 
 			return fmt.Errorf("lock: %w", err)
 		}
 		c.Close()
-		if err := l.takeKey(ctx, newKeyLock(a, holder, l.dead)); err != nil {
+		if err := l.takeKey(ctx, newKeyLock(a, holder, l.dead), nil); err != nil {
 			return err
 		}
 	}
@@ -103,6 +104,8 @@ func (a *Actuator) LockFor(ctx context.Context, p *remediate.Plan, dir, holder s
 		var kube KubeLock
 		if a.config.Kube != nil && p.NeedsKubernetes() {
 			kube = a.config.Kube
+		} else if a.config.Kube != nil {
+			kube = optionalLease{a.config.Kube}
 		}
 		l, err := a.Acquire(ctx, dir, holder, kube)
 		// These plans change an object only if it matches its saved copy, so two runs cannot harm each other.
@@ -116,6 +119,28 @@ func (a *Actuator) LockFor(ctx context.Context, p *remediate.Plan, dir, holder s
 		return nil, err
 	}
 	return l, nil
+}
+
+// An optionalLease is the Lease of a plan that goes on if the API server stops answering.
+type optionalLease struct{ KubeLock }
+
+func (o optionalLease) Acquire(ctx context.Context, holder string, ttl time.Duration) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, brief)
+	defer cancel()
+	return o.KubeLock.Acquire(ctx, holder, ttl)
+}
+
+func (o optionalLease) Renew(ctx context.Context, holder string) error {
+	ctx, cancel := context.WithTimeout(ctx, brief)
+	defer cancel()
+	o.KubeLock.Renew(ctx, holder) // the lock in etcd remains
+	return nil
+}
+
+func (o optionalLease) Release(ctx context.Context, holder string) error {
+	ctx, cancel := context.WithTimeout(ctx, brief)
+	defer cancel()
+	return o.KubeLock.Release(ctx, holder)
 }
 
 // isStorageFull reports whether the API server passed on etcd's NOSPACE error.
@@ -150,7 +175,10 @@ func (l *Lock) takeFile(dir, cluster, holder string) error {
 		f.Close()
 		return &heldError{path, by}
 	}
-	l.file, l.dead = f, by
+	l.file = f
+	if runtime.GOOS != "windows" { // it has no file lock to prove that the holder is dead
+		l.dead = by
+	}
 	if err := f.Truncate(0); err == nil {
 		f.WriteAt([]byte(holder+"\n"), 0) // for who finds it locked; the lock does not depend on it
 	}
@@ -158,15 +186,24 @@ func (l *Lock) takeFile(dir, cluster, holder string) error {
 	return nil
 }
 
-// takeKey takes the key in etcd, or leaves that to Held while an alarm prevents it.
-func (l *Lock) takeKey(ctx context.Context, k *keyLock) error {
-	l.pending = func() error { return l.takeKey(ctx, k) }
-	if taken, err := k.take(ctx); !taken {
+// takeKey takes the key in etcd. While an alarm prevents that, it holds a role and leaves the key to Held.
+// role is nil at the first call.
+func (l *Lock) takeKey(ctx context.Context, k *keyLock, role *roleLock) error {
+	taken, err := k.take(ctx)
+	switch {
+	case err != nil:
 		return err
+	case taken:
+		l.pending = nil
+		l.hold(ctx, "etcd key "+etcd.LockKey, k.renew, k.release)
+		return nil
+	case role == nil:
+		role = &roleLock{a: k.a, holder: k.holder, killed: l.dead}
+		l.pending = func() error { return l.takeKey(ctx, k, role) }
+		// A renewal fails while the only member is defragmented. That loses nothing, since Held takes the role again.
+		l.hold(ctx, "etcd role "+rolePrefix, func(ctx context.Context) error { role.take(ctx); return nil }, role.release)
 	}
-	l.pending = nil
-	l.hold(ctx, "etcd key "+etcd.LockKey, k.renew, k.release)
-	return nil
+	return role.take(ctx)
 }
 
 // errGone is why a lock cannot be renewed: it ran out, and may be another's.
@@ -174,6 +211,16 @@ var errGone = errors.New("the lock ran out")
 
 func (l *Lock) takeKube(ctx context.Context, kube KubeLock, holder string, needed bool) error {
 	by, err := kube.Acquire(ctx, holder, lockTTL)
+	_, isRecovery := kube.(optionalLease)
+	isOfKilledRun := isRecovery && by == l.dead           // a recovery does not wait for it to expire
+	isOfEarlierStep := strings.HasPrefix(holder, by+", ") // an edit could not give it back while the API server restarted
+	if by != "" && (isOfKilledRun || isOfEarlierStep) {
+		if err = kube.Release(ctx, by); err == nil || errors.Is(err, errGone) {
+			by, err = kube.Acquire(ctx, holder, lockTTL)
+		} else {
+			by = "" // under NOSPACE it can be neither released nor taken
+		}
+	}
 	switch {
 	case by != "":
 		return &heldError{"the Lease kube-system/" + LeaseName, by}
@@ -216,7 +263,7 @@ func (l *Lock) hold(ctx context.Context, kind string, renew func(context.Context
 }
 
 // Held returns an error if the locks may have run out, or if another run has taken
-// the key in etcd that an alarm kept this one from taking.
+// the key or the role in etcd while an alarm kept this one from taking the key.
 func (l *Lock) Held() error {
 	if l.pending != nil {
 		if err := l.pending(); err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -32,8 +31,7 @@ type keyLock struct {
 // newKeyLock makes the lock of a holder. dead is the holder that the lock file still named.
 func newKeyLock(a *Actuator, holder, dead string) *keyLock {
 	// A killed membership change leaves nothing running in etcd, unlike a defragmentation.
-	// Windows has no file lock to prove that the holder is dead.
-	if a.config.Subject == nil || runtime.GOOS == "windows" {
+	if a.config.Subject == nil {
 		dead = ""
 	}
 	return &keyLock{a: a, holder: holder, killed: dead}
@@ -135,8 +133,10 @@ func (k *keyLock) abandoned(key *mvccpb.KeyValue) bool {
 	return key.Lease != 0 && (key.Lease == k.stale || k.killed != "" && string(key.Value) == k.killed)
 }
 
+const expiresSoon = "if that run was killed, its lock expires within a minute"
+
 func heldKey(key *mvccpb.KeyValue, corrupt bool) error {
-	next := "if that run was killed, its lock expires within a minute"
+	next := expiresSoon
 	switch {
 	case key.Lease == 0 && corrupt:
 		next = "it has no lease, so ktriage did not write it, and etcd deletes no key under CORRUPT: use the plan's by-hand commands"

@@ -54,7 +54,11 @@ func (a *Actuator) save(ctx context.Context, x remediate.Action) (remediate.Outc
 		return nil, err
 	}
 	defer c.Close()
-	if free, err := room(filepath.Dir(path)); err == nil && float64(free) < roomFor*float64(c.status.DbSize) {
+	switch free, err := room(filepath.Dir(path)); {
+	case errors.Is(err, errors.ErrUnsupported): // Kubernetes runs no etcd on such a system, so a full disk only fails the snapshot
+	case err != nil:
+		return nil, fmt.Errorf("read the free space of %s: %w", filepath.Dir(path), err)
+	case float64(free) < roomFor*float64(c.status.DbSize):
 		return nil, fmt.Errorf("%s has room for %d bytes, the database has %d: a full disk can stop etcd, too", filepath.Dir(path), free, c.status.DbSize)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)

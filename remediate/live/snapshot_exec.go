@@ -41,10 +41,10 @@ func (a *Actuator) saveOnNode(ctx context.Context, x remediate.Action) (remediat
 	} else {
 		v.fileHash, v.database, err = exec.Hashes(ctx, file)
 	}
-	if errors.Is(err, etcdexec.ErrCannotHash) && status != nil && status.Bytes <= etcdexec.MaxTrialRestore {
+	if errors.Is(err, etcdexec.ErrCannotHash) && status != nil && x.Args[remediate.ArgNoRestore] == "" {
 		var leftover string
 		if leftover, err = exec.VerifyByRestore(ctx, file); leftover != "" {
-			out["leftover"] = leftover + " in the etcd container, until it restarts"
+			out["leftover"] = x.Target.Name + ":" + leftover
 		}
 		if err != nil && leftover != "" {
 			err = fmt.Errorf("%w; a copy may be left at %s", err, out["leftover"])

@@ -23,6 +23,17 @@ func CountMembers(path string) (count int, err error) {
 	return count, err
 }
 
+// MemberIDs returns the hexadecimal IDs of the members that a snapshot lists.
+func MemberIDs(path string) (ids []string, err error) {
+	err = viewBucket(path, "members", func(b *bolt.Bucket) {
+		c := b.Cursor()
+		for id, _ := c.First(); id != nil; id, _ = c.Next() {
+			ids = append(ids, string(id))
+		}
+	})
+	return ids, err
+}
+
 // viewBucket reads one bucket, if the database has it.
 func viewBucket(path, name string, read func(*bolt.Bucket)) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))

@@ -54,6 +54,12 @@ func (c *Conn) Invoke(ctx context.Context, method string, request, reply any, _ 
 		return run("lease", "revoke", fmt.Sprintf("%x", r.ID))
 	case *pb.LeaseTimeToLiveRequest:
 		return run("lease", "timetolive", fmt.Sprintf("%x", r.ID))
+	case *pb.AuthRoleListRequest:
+		return run("role", "list")
+	case *pb.AuthRoleAddRequest:
+		return run("role", "add", "--", r.Name)
+	case *pb.AuthRoleDeleteRequest:
+		return run("role", "delete", "--", r.Role)
 	case *pb.MoveLeaderRequest:
 		return run("move-leader", fmt.Sprintf("%x", r.TargetID))
 	case *pb.CompactionRequest:

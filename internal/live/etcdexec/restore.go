@@ -13,15 +13,11 @@ import (
 	"k8s.io/client-go/util/exec"
 )
 
-// MaxTrialRestore bounds the copy that VerifyByRestore may be asked to make. Free space cannot be seen
-// from the container, and the member's WAL may be on the same file system.
-const MaxTrialRestore = 1 << 30
-
 // VerifyByRestore compares a snapshot with its SHA-256 in an image without a shell, where only
-// "snapshot restore" does that. It restores into a new directory under /tmp and removes it again;
+// "snapshot restore" does that. It restores into a new directory beside the file and removes it again;
 // leftover names that directory if it is not seen to be gone. ErrCannotHash says that nothing was compared.
 func (c *Conn) VerifyByRestore(ctx context.Context, path string) (leftover string, err error) {
-	scratch := "/tmp/ktriage-verify-" + rand.Text()
+	scratch := path + ".verify-" + rand.Text()
 	dir := scratch + ".part"
 	_, stderr, failure := c.Run(ctx, []string{"etcdutl", "snapshot", "restore", "--data-dir=" + dir, "--", path}, "")
 

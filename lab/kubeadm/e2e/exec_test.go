@@ -68,11 +68,14 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 		if saved == nil {
 			t.Fatal("the snapshot's node and path are not reported")
 		}
+		if strings.Contains(text, "free disk space is unknown") {
+			t.Error("the kubelets did not report free disk space")
+		}
 		if strings.Contains(text, "leftover") {
 			t.Error("the copy that verified the snapshot was not removed")
 		}
 		for _, node := range lab.Nodes {
-			must(t, node.Run(t.Context(), `[ -z "$(ls -d /proc/$(pgrep -xo etcd)/root/tmp/ktriage-verify* 2>/dev/null)" ]`))
+			must(t, node.Run(t.Context(), `[ -z "$(ls -d /var/lib/etcd/*.verify-* 2>/dev/null)" ]`))
 		}
 		onNode(t, "kubectl -n kube-system exec etcd-"+saved[1]+" -- etcdutl snapshot restore --data-dir=/restored "+saved[2])
 		must(t, lab.Workstation.Await(t.Context(), "kubectl create configmap writable && kubectl delete configmap writable"))
