@@ -130,7 +130,9 @@ func (n *Node) serveFile(w http.ResponseWriter, r *http.Request, name string, bo
 		n.Write("/api/"+name, string(body))
 	}
 	object, err := os.ReadFile(filepath.Join(n.Root, "api", name))
-	if err != nil {
+	if err != nil && name == "kube-system" { // every cluster has it
+		object = []byte("{}")
+	} else if err != nil {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	w.Write(object)
