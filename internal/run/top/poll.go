@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/collectors/rounds"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/model/budget"
@@ -108,7 +109,7 @@ func (w *watcher) round(ctx context.Context, diagnoses bool, progress func(done,
 		out.at, out.took = at.Add(firstWindow), max(0, out.took-firstWindow)
 	}
 	if !diagnoses || w.rounds == 1 {
-		out.vitals = vitals.WithThresholds(vitals.Read(snap, budget.All(snap)...), w.checks, w.Config.Tuning)
+		out.vitals = redact.Output(vitals.WithThresholds(vitals.Read(snap, budget.All(snap)...), w.checks, w.Config.Tuning))
 		return out
 	}
 	findings := checks.RunWith(snap, w.checks, w.Config.Tuning)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -70,7 +71,7 @@ func newLine(e event, now time.Time) line {
 }
 
 func (l line) json() string {
-	b, _ := json.Marshal(l) // it holds only strings, times and numbers
+	b, _ := json.Marshal(redact.Output(l)) // it holds only strings, times and numbers
 	// Package json escapes only the first 32 control characters.
 	var out strings.Builder
 	for _, r := range string(b) {

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -297,6 +299,24 @@ func TestClusterTextStaysOnItsLine(t *testing.T) {
 			if r < ' ' || r >= 0x7f && r < 0xa0 {
 				t.Errorf("%q has the control character %U", s, r)
 			}
+		}
+	}
+}
+
+func TestALineHasNoMatchOfTheUsersPatterns(t *testing.T) {
+	pattern, err := redact.CompilePattern(`ACME-\d+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer redact.Register([]redact.Pattern{pattern})()
+	e := event{kind: started}
+	e.span.From = t0
+	e.best.Problem = report.Problem{Target: member, Status: checks.Critical, Summary: "the disk ACME-1234 is slow"}
+	e.best.Cause = e.best.Summary
+	l := newLine(e, at(15))
+	for _, s := range []string{l.text(), l.json()} {
+		if !strings.Contains(s, "redacted-token") || strings.Contains(s, "ACME") {
+			t.Errorf("got %s, want the match masked", s)
 		}
 	}
 }

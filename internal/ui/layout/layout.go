@@ -19,6 +19,7 @@ import (
 
 	"github.com/fatih/color"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -76,7 +77,7 @@ func (s *Screen) Raw(line string) {
 	if s.wantsGap && len(s.lines) > 0 {
 		s.lines = append(s.lines, "")
 	}
-	s.lines, s.wantsGap = append(s.lines, strings.TrimRight(line, " ")), false
+	s.lines, s.wantsGap = append(s.lines, strings.TrimRight(redact.Custom(line), " ")), false
 }
 
 // Gap separates what follows by one empty line. There is never one at the start or the end.

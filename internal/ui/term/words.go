@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // Clean makes text out of a cluster safe for a terminal: what could move the
 // cursor, change colours or turn the reading direction is written as a code.
+// It masks the user's redaction patterns, which wrapping or truncation could split later.
 func Clean(s string) string {
+	s = redact.Custom(s)
 	if !strings.ContainsFunc(s, unsafe) {
 		return s
 	}
