@@ -83,8 +83,9 @@ func remedyForPlugin(c *clientcmdapi.ExecConfig) string {
 		words = slices.Insert(words, 0, "env")
 	}
 	words = slices.Concat(words, []string{c.Command}, c.Args)
-	mayHoldSecret := slices.ContainsFunc(words, secretSetting.MatchString) || !slices.Equal(redact.Args(words), words)
-	if mayHoldSecret || !command.Printable(strings.Join(words, " ")) || runtime.GOOS == "windows" {
+	line := strings.Join(words, " ")
+	mayHoldSecret := slices.ContainsFunc(words, secretSetting.MatchString) || redact.Text(line) != line
+	if mayHoldSecret || !command.Printable(line) || runtime.GOOS == "windows" {
 		return pluginRemedy
 	}
 	for i, w := range words {

@@ -146,7 +146,7 @@ func TestStrip(t *testing.T) {
 			Spec: corev1.PodSpec{
 				InitContainers: []corev1.Container{{Env: []corev1.EnvVar{{Value: "s3cr3t"}}, Args: []string{"s3cr3t"}}},
 				Containers: []corev1.Container{{
-					Command: []string{"run", "--flag", "--auth-token=s3cr3t", "--token-auth-file=/f"}, Env: []corev1.EnvVar{{Value: "s3cr3t"}},
+					Name: "etcd", Command: []string{"run", "--flag", "--auth-token=s3cr3t", "--token-auth-file=/f"}, Env: []corev1.EnvVar{{Value: "s3cr3t"}},
 					LivenessProbe: &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{HTTPHeaders: []corev1.HTTPHeader{{Value: "s3cr3t"}}}}},
 					Lifecycle:     &corev1.Lifecycle{},
 				}},
@@ -163,6 +163,9 @@ func TestStrip(t *testing.T) {
 	}{
 		{"a workload", func(*corev1.Pod) {}, nil},
 		{"a mirror of a static pod", func(p *corev1.Pod) { p.Annotations[corev1.MirrorPodAnnotationKey] = "x" }, []string{"run", "--flag", "--auth-token=redacted-token", "--token-auth-file=/f"}},
+		{"another static pod", func(p *corev1.Pod) {
+			p.Spec.Containers[0].Name, p.Annotations[corev1.MirrorPodAnnotationKey] = "vip", "x"
+		}, nil},
 		{"a workload that claims to be one", func(p *corev1.Pod) { p.Namespace, p.Annotations[corev1.MirrorPodAnnotationKey] = "shop", "x" }, nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -108,6 +109,12 @@ func stripAnnotations(o Object) {
 	o.SetAnnotations(as)
 }
 
+// runsComponent tells a component of the control plane from a sidecar, or from another static pod such as kube-vip.
+func runsComponent(c *corev1.Container) bool {
+	components := []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "cloud-controller-manager"}
+	return slices.Contains(components, c.Name) || (len(c.Command) > 0 && slices.Contains(components, path.Base(c.Command[0])))
+}
+
 func stripTemplate(t *corev1.PodTemplateSpec) {
 	t.Annotations = nil
 	stripPod(&t.Spec, false)
@@ -119,7 +126,7 @@ func stripPod(s *corev1.PodSpec, keepCommand bool) {
 			c := &cs[i]
 			c.Lifecycle = nil
 			stripEnv(c, n > 0 && keepCommand && c.Name == "etcd")
-			if n == 0 || !keepCommand {
+			if n == 0 || !keepCommand || !runsComponent(c) {
 				c.Command, c.Args = nil, nil
 			}
 			if n := len(c.Command); n+len(c.Args) > 0 { // a flag may end the one, and its value start the other

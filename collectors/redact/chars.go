@@ -3,12 +3,23 @@ package redact
 import "strings"
 
 // nameBytes are those of a flag, a variable or a key.
-var nameBytes = func() (set [256]bool) {
+var nameBytes = *byteSet(func(c byte) bool { return isBase64URL(c) || c == '.' })
+
+// byteSet tabulates a predicate, for the loops that read every byte of a log.
+func byteSet(in func(byte) bool) *[256]bool {
+	var set [256]bool
 	for c := range set {
-		set[c] = isBase64URL(byte(c)) || c == '.'
+		set[c] = in(byte(c))
 	}
-	return set
-}()
+	return &set
+}
+
+func trimEnd(s string, set *[256]bool) string {
+	for s != "" && set[s[len(s)-1]] {
+		s = s[:len(s)-1]
+	}
+	return s
+}
 
 func isName(c byte) bool       { return nameBytes[c] }
 func isDigit(c byte) bool      { return c-'0' < 10 }

@@ -23,11 +23,14 @@ func (r *Redactor) Document(b []byte, syntax Syntax) []byte {
 	b = r.Bytes(r.Custom(b, syntax))
 	switch syntax {
 	case PlainText:
-		return []byte(maskUnnamed(string(b), r.word))
+		return []byte(maskQuoted(string(b), r.word))
 	case JSON:
 		return mapStrings(b, func(key, value string) string {
-			if isQuoted := isProse(value) || key == "message" || key == "note" || key == "lines"; isQuoted {
+			switch {
+			case isProse(value) && (key == "command" || key == "args" || key == "remedy"): // a component's script, or ktriage's advice
 				return maskUnnamed(value, r.word)
+			case isProse(value) || key == "message" || key == "note" || key == "lines":
+				return maskQuoted(value, r.word)
 			}
 			return value
 		})

@@ -130,7 +130,7 @@ keytool -list -storepass § -keypass §
 aws configure set aws_secret_access_key §
 requirepass §
 masterauth §
-REDISCLI_AUTH=§ redis-cli ping
+REDISCLI_AUTH=§ /usr/bin/redis-cli ping
 <property name="password" value="§"/>
 &lt;password&gt;§&lt;/password&gt;
 <add key="ApiKey" value="§"/>

@@ -25,6 +25,9 @@ func named(s string, from, to int) span {
 		}
 	}
 	c := classify(name)
+	if (len(name) == len("key") || c == secretOrName) && isSecondWordOfKey(s, from, to) {
+		c = token
+	}
 	if c == harmless {
 		if name == "argument" {
 			return rejectedArgument(s, to)
@@ -50,8 +53,16 @@ func named(s string, from, to int) span {
 	if start >= end {
 		return span{}
 	}
-	v := s[start:end]
-	if isPlaceholder(v) || isPath(v) || isFileName(v) || isNotValue(strings.TrimRight(v, ".:")) {
+	v, whole := s[start:end], end
+	if isPlaceholder(v) || isPath(v) || isFileName(v) {
+		return span{}
+	}
+	mayHaveSpaces := c == password || (c == token && !looksGenerated(v))
+	if mayHaveSpaces && !quoted && (how == colon || how == assigned) {
+		whole = phraseEnd(s, end, isBlank(byteAt(s, at-1)) && startsLine(s, from))
+	}
+	isError := how == colon && !quoted && continuesError(s, from, start, end, whole)
+	if isNotValue(strings.TrimRight(v, ".:")) && (whole == end || isError) {
 		return span{}
 	}
 	if how == argument && (v[0] == '-' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
@@ -64,9 +75,13 @@ func named(s string, from, to int) span {
 	x := setting{key: name, value: v, how: how, quoted: quoted, last: endsLine(s, after)}
 	isQuotedName := how == colon && at == to+1 && from > 0 && quoteLength(s, from-1) > 0 // the role "token:reader"
 	x.alone = x.last && startsLine(s, from) && !isQuotedName
+	x.words, x.fillsLine = whole > end, startsLine(s, from) && endsLine(s, whole)
+	x.sentence = x.words && isSentence(s, start, whole)
+	x.isError = isError || (isQuotedName && c == token)
 	x.spaced = how == assigned && isBlank(s[to]) && byteAt(s, skip(s, to, isBlank)) == '='
-	x.column = how == prose && at > to+1 && s[to] != '='
-	isErrorChain := how <= colon && len(v) < 16 && byteAt(s, end) == ':' && !(x.keyIsIdentifier() && x.isGenerated(8))
+	x.column = how == prose && at > to+1 && s[to] != '=' && !strings.HasSuffix(s[:at], " is ")
+	isErrorChain := how <= colon && len(v) < 16 && byteAt(s, end) == ':' && !(x.keyIsIdentifier() && x.isGenerated(8)) &&
+		(c != password || how == prose || isError)
 	endsPath := how == prose && byteAt(s, from-1) == '/'
 	if c == account && !endsPath {
 		if offset := x.passwordOffset(lineBefore(s, from, 32)); offset > 0 {
@@ -109,7 +124,20 @@ func named(s string, from, to int) span {
 	if !secret {
 		return span{}
 	}
-	return span{start, end, kind}
+	return span{start, max(end, whole), kind}
+}
+
+// isSecondWordOfKey recognises the end of "API key:" and "client secret =".
+func isSecondWordOfKey(s string, from, to int) bool {
+	if byteAt(s, from-1) != ' ' || !isListed([]string{"key", "secret"}, s[from:to]) {
+		return false
+	}
+	if next := byteAt(s, skip(s, to, isBlank)); next != ':' && next != '=' {
+		return false
+	}
+	before := lineBefore(s, from-1, 16)
+	// Kubernetes' messages speak of many other keys, such as a session's or a Secret's.
+	return endsInAny(before+s[from:to], "apikey", "accesskey", "licensekey", "apisecret", "clientsecret", "sharedsecret")
 }
 
 // takesPassword tells etcdctl --user root:PASSWORD from kubectl --user system:admin.
@@ -174,6 +202,9 @@ func bind(s string, from, to int) (binding, int) {
 		if block := blockScalar(s, at); block > 0 {
 			return assigned, block
 		}
+		if label := "Invalid value: "; strings.HasPrefix(s[at:], label) && quoteLength(s, at+len(label)) > 0 { // of Kubernetes' validation
+			return assigned, at + len(label)
+		}
 		return colon, afterListOpening(s, at)
 	case c == ',' && quote > 0 && isFlag: // in a JSON array
 		at = skipSpace(s, at+1)
@@ -195,6 +226,8 @@ func bind(s string, from, to int) (binding, int) {
 		if at > i {
 			return argument, at
 		}
+	case at > i && strings.HasPrefix(s[at:], "is ") && hasPrefixFold(s[from:to], "pass"):
+		return prose, at + len("is ")
 	case at > i:
 		return prose, at
 	}

@@ -12,7 +12,7 @@ var notValues = strings.Fields(`true false null nil none yes no on off empty uns
 	provided requires should specified string that the to value was when which will with without`)
 
 func isNotValue(v string) bool {
-	return slices.ContainsFunc(notValues, func(w string) bool { return len(w) == len(v) && strings.EqualFold(w, v) })
+	return isListed(notValues, v)
 }
 
 // isPlaceholder reports whether a value only stands for a secret.

@@ -47,7 +47,7 @@ func checkQuotes(t *testing.T, texts string) {
 }
 
 func TestRandomStringsAreMasked(t *testing.T) {
-	checkQuotes(t, `join -x «<mixed>» failed
+	checkQuotes(t, `join with -x «<mixed>» failed
 adduser ops:«<mixed>»
 the key is:¶«<hex64>»
 container failed: unlock --key «<hex64>»

@@ -39,15 +39,25 @@ func valueAt(s string, i int, afterKey bool) (from, to int, quoted bool) {
 	return from, len(s), true
 }
 
+// mountOptions may follow a password after a comma, and have no value.
+var mountOptions = strings.Fields(`_netdev async bind defaults guest hard mfsymlinks noatime nobrl nodev noexec nofail nolock noperm
+	noserverino nosharesock nosuid relatime remount ro rw seal soft sync`)
+
 // bareEnd returns the end of an unquoted value. Punctuation is part of the value
 // unless the next field follows it, or nothing does.
 func bareEnd(s string, i int) int {
 	if c := byteAt(s, i); c == '{' || c == '[' || strings.HasPrefix(s[i:], "(*") || c == '&' && isUpper(byteAt(s, i+1)) { // a structure
 		return i
 	}
-	for !breaks(s, i) {
+	for open := 0; !breaks(s, i); {
 		next := i + 1
 		switch c, after := unescape(s, i); {
+		case s[i] == '(':
+			i, open = next, open+1
+			continue
+		case s[i] == ')' && open > 0:
+			i, open = next, open-1
+			continue
 		case s[i] == '\\' && c == '&':
 			next = after
 		case s[i] == '\\':
@@ -62,7 +72,7 @@ func bareEnd(s string, i int) int {
 		next = skip(s, next, isCloser)
 		word := skip(s, next, isName)
 		if breaks(s, next) || byteAt(s, next) == '{' || word > next && (byteAt(s, word) == '=' || byteAt(s, word) == ':') ||
-			s[i] == ',' && breaks(s, word) && word-next <= len("nosuid") && all(s[next:word], isLower) { // a mount option
+			s[i] == ',' && isListed(mountOptions, s[next:word]) {
 			return i
 		}
 		i = next

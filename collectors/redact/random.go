@@ -18,12 +18,7 @@ const (
 	joiners = "+/_-~%@&" + passwordSymbols
 )
 
-var compoundBytes = func() (set [256]bool) {
-	for c := range set {
-		set[c] = isAlnum(byte(c)) || strings.IndexByte(joiners, byte(c)) >= 0
-	}
-	return set
-}()
+var compoundBytes = *byteSet(func(c byte) bool { return isAlnum(c) || strings.IndexByte(joiners, c) >= 0 })
 
 // An alphabet is what a random string is made of. The narrower it is, the more identifiers share it.
 type alphabet int

@@ -27,12 +27,15 @@
 //   - Any other secret masks it, unless it reads as the name of a Secret.
 //   - auth, credentials and creds mask the password of USER:PASSWORD, or a generated value.
 //
-// So secretName and password_file mask nothing. Paths and references such as $PASSWORD stay. So does a plain word in a
-// sentence, as in "token has expired". In a line of a static token file, the token is masked.
+// So secretName and password_file mask nothing. Paths and references such as $PASSWORD stay. So does a sentence, as in
+// "token has expired" or "read password: permission denied". An unquoted value may have several words. In a line of a
+// static token file, the token is masked.
 //
 // # Quoted text
 //
-// Quote masks the values of a Secret's data and stringData, and of --from-literal. It masks random strings from 16 letters
+// Quote leaves out the arguments of a command line, unless its program belongs to Kubernetes or is one that Kubernetes runs.
+//
+// It masks the values of a Secret's data and stringData, and of --from-literal. It masks random strings from 16 letters
 // and digits, or from 12 characters with base64 padding or a symbol. It masks hexadecimal strings from 20 digits, so etcd's
 // member IDs stay.
 //
@@ -61,6 +64,7 @@ const (
 	PrivateKey Kind = "private key" // masked in place
 	Token      Kind = "token"
 	Password   Kind = "password"
+	Arguments  Kind = "arguments" // of an unknown program
 	Email      Kind = "e-mail address"
 	PublicIP   Kind = "public IP address"
 )

@@ -24,7 +24,7 @@ func TestWhatIsReplacedAndWhatIsNot(t *testing.T) {
 		{"key AKIAABCDEFGHIJKLMNOP", "key redacted-token-1"},
 		{"https://joe:hunter2@proxy:3128/", "https://joe:redacted-password-1@proxy:3128/"},
 		{`{"password":"hunter22","secretName":"db"}`, `{"password":"redacted-password-1","secretName":"db"}`},
-		{`"env: DB_PASSWORD=hunter22 x"`, `"env: DB_PASSWORD=redacted-password-1 x"`},
+		{`"env: DB_PASSWORD=hunter22 x"`, `"env: DB_PASSWORD=redacted-password-1"`},
 		{`User "jane.doe@example.com" cannot list; again jane.doe@example.com, joe@example.com`, `User "user-1@redacted.invalid" cannot list; again user-1@redacted.invalid, user-2@redacted.invalid`},
 		{`"a\njane@example.com\u0026joe@example.com"`, `"a\nuser-1@redacted.invalid\u0026user-2@redacted.invalid"`},
 		// An event's name, an image by its digest, a way to a pod, a unit of systemd.

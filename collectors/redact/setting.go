@@ -15,12 +15,21 @@ type setting struct {
 	last       bool // the value ends a line or a quotation
 	spaced     bool // key = value, as in INI, TOML and HCL
 	column     bool // several blanks separate the two
+	words      bool // more words of the value follow
+	fillsLine  bool // the key and all those words do
+	sentence   bool // those words read as a sentence
+	isError    bool // what follows the colon reads as an error, or as the rest of a name
 }
 
 func (x setting) isFlag() bool { return x.key[0] == '-' }
 
 // keyMayBeObject reports whether the key could instead name an object in a message or a table, as db-password can.
 func (x setting) keyMayBeObject() bool { return isHyphenatedName(x.key) }
+
+// isMessageAboutObject tells "db-password: vault is sealed" from "db-password: open sesame".
+func (x setting) isMessageAboutObject() bool {
+	return x.keyMayBeObject() && !x.fillsLine && (x.sentence || (x.words && x.isFlag()))
+}
 
 // keyIsIdentifier reports whether the key is neither an English word nor the name of an object.
 func (x setting) keyIsIdentifier() bool { return isCompound(x.key) && !x.keyMayBeObject() }
@@ -45,16 +54,27 @@ func (x setting) isDirective() bool {
 	return x.isGenerated(6) || (x.alone && !isUpper(x.key[0])) // not "GetToken succeeded"
 }
 
+// isQuotedDirective recognises "near requirepass changeme in line 3", but not "db_password changed".
+func (x setting) isQuotedDirective() bool {
+	isParticiple := strings.HasSuffix(x.value, "ed") || strings.HasSuffix(x.value, "ing")
+	x.alone = !isParticiple && !x.column && len(x.value) >= 6 && !isListed(failureWords, x.value) && x.keyIsIdentifier()
+	return x.isDirective()
+}
+
 func (x setting) holdsPassword() bool {
 	switch x.how {
 	case prose:
 		isNamed := strings.EqualFold(x.key, "password") || strings.EqualFold(x.key, "passphrase")
-		return x.isDirective() || (isNamed && !x.column && (x.quoted || x.isGenerated(8))) || (x.quoted && x.keyIsIdentifier())
+		return x.isDirective() || x.isQuotedDirective() || (isNamed && !x.column && (x.quoted || x.isGenerated(8))) || (x.quoted && x.keyIsIdentifier())
 	case colon:
 		isField := x.quoted || x.alone || (x.last && x.keyIsIdentifier())
-		return (isField && len(x.value) >= 4) || (x.isGenerated(6) && !strings.EqualFold(x.key, "pass"))
+		if strings.EqualFold(x.key, "pass") { // also the result of a test
+			return isField && len(x.value) >= 4
+		}
+		isValue := !x.isError && !x.isMessageAboutObject() && !isCount(x.value)
+		return isValue || x.isGenerated(6)
 	}
-	return len(x.value) >= 4 || x.isFlag()
+	return !isCount(x.value) || x.words || x.isFlag()
 }
 
 func (x setting) holdsToken() bool {
@@ -66,9 +86,10 @@ func (x setting) holdsToken() bool {
 			(strings.EqualFold(x.key, "token") && !x.column && x.isGenerated(16) && !isObjectName(v) && all(v, isBase64URL))
 	case colon:
 		isField := (x.alone && !isLocation(v)) || (x.quoted && (x.keyIsIdentifier() || all(x.key, isVariable)))
-		return (isField && isValue) || (x.isGenerated(8) && (len(v) >= 16 || x.keyIsIdentifier() || !strings.ContainsAny(v, "-./")))
+		isPlainText := !x.isError && !isLocation(v) && (x.fillsLine || (!x.sentence && all(v, isLower) && (isCompound(x.key) || !x.words)))
+		return (isField && isValue) || (isPlainText && (isValue || x.words)) || (x.isGenerated(8) && (len(v) >= 16 || x.keyIsIdentifier() || !strings.ContainsAny(v, "-./")))
 	}
-	return isValue || x.isFlag()
+	return isValue || x.words || x.isFlag()
 }
 
 // cannotNameSecret reports whether the value is generated, and no valid name of an object.
@@ -107,6 +128,9 @@ var notUsers = strings.Fields("system kubeadm oidc arn urn sha256 env file secre
 
 // isHyphenatedName reports whether s is an object's name of several parts.
 func isHyphenatedName(s string) bool { return isObjectName(s) && strings.ContainsAny(s, "-./") }
+
+// isCount recognises a small number, as in pass=3, and stray punctuation.
+func isCount(v string) bool { return len(v) < 4 && !some(v, isLetter) }
 
 // isMeasurement recognises the value of a metric, a duration and a version.
 func isMeasurement(v string) bool {

@@ -24,8 +24,8 @@ type standInFunc func(k Kind, value string) string
 
 func unnumbered(k Kind, _ string) string { return standInPrefix + string(k) }
 
-// Args is Text for a command line, in which a flag and its value may be two
-// arguments. It returns args itself if they hold no secret.
+// Args is Text for a component's command line, in which a flag and its value may be two
+// arguments. It also masks the values of unknown flags. It returns args itself if they hold no secret.
 func Args(args []string) []string {
 	if slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, "\x00") }) {
 		args = slices.Clone(args)
@@ -35,9 +35,9 @@ func Args(args []string) []string {
 	}
 	line := "\x00" + strings.Join(args, "\x00")
 	if clean := Text(line); clean != line {
-		return strings.Split(clean[1:], "\x00")
+		args = strings.Split(clean[1:], "\x00")
 	}
-	return args
+	return withoutUnknownValues(args)
 }
 
 // Lines is Quote for consecutive lines, which a private key or a YAML field may span.
@@ -52,7 +52,7 @@ func Lines(lines []string) []string {
 
 // HasStandIn reports whether a part of s was redacted. Such a command cannot be run.
 func HasStandIn(s string) bool {
-	return strings.Contains(s, standInPrefix+string(Token)) || strings.Contains(s, standInPrefix+string(Password))
+	return strings.Contains(s, standInPrefix) && anyStandIn().MatchString(s)
 }
 
 // A span is where a text holds a secret. The zero value is none.

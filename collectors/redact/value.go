@@ -29,7 +29,7 @@ type scope int
 const (
 	everything scope = iota // with Text
 	quotations              // with Quote
-	sentences               // with Prose
+	sentences               // with ownProse
 	custom                  // with Custom
 	messages                // none, until a field that holds a message
 )
@@ -39,7 +39,7 @@ func (in scope) redactString(v reflect.Value) string {
 	case in == quotations:
 		return Quote(s)
 	case in == sentences:
-		return Prose(s)
+		return ownProse(s)
 	case in != custom:
 		return Text(s)
 	case v.Type().PkgPath() != "": // a check ID or another constant
@@ -52,6 +52,8 @@ func (in scope) redactString(v reflect.Value) string {
 // ofField returns the scope within a field of that name.
 func (in scope) ofField(name string) scope {
 	switch {
+	case in == everything && name == "Note": // ktriage's own; Messages has seen those of Events
+		return sentences
 	case in != custom && (name == "Message" || name == "Note" || name == "Quotes"):
 		return quotations
 	case in == everything && (name == "Summary" || name == "Evidence" || name == "Detail" || name == "Description"):
