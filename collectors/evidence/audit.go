@@ -21,7 +21,10 @@ func (f *textFile) auditEvent(text string, number int) bool {
 		return true
 	}
 	f.turn.wait()
-	f.audit.Add(&ev)
+	if f.audit.Add(&ev) {
+		f.recognised = true
+		return true
+	}
 	l := logline.Line{Text: ev.Verb, At: ev.At, Format: logline.Structured, Level: logline.Info, Number: number}
 	// A health probe fails on every start, and its event does not say why.
 	if ev.Code >= 500 && ev.Resource+ev.Message != "" || ev.Code == 429 {

@@ -24,6 +24,7 @@ import (
 
 // An Event is the metadata of one request. Its strings share memory with the input.
 type Event struct {
+	ID               string // the auditID, or GKE's insertId
 	Stage, Verb, URI string
 	User, Agent, IP  string
 

@@ -45,7 +45,9 @@ func (p *parser) record(s string, depth int) {
 	closed := fields(s, func(key, v string) {
 		switch key {
 		case "auditID", "AuditId":
-			hasID = true
+			hasID, p.ID = true, text(v)
+		case "insertId":
+			p.ID = cmp.Or(p.ID, text(v))
 		case "apiVersion":
 			hasVersion = strings.HasPrefix(v, `"audit.k8s.io`)
 		case "protoPayload":

@@ -14,7 +14,7 @@ func TestParse(t *testing.T) {
 			`,"responseStatus":{"code":403},"requestObject":{"verb":"\"}\\"},"stageTimestamp":` + at + `}`
 	)
 	want := Event{
-		Verb: "patch", User: "ci", Version: "v1", Resource: "pods", Subresource: "status", Namespace: "shop", Name: "web",
+		ID: "1", Verb: "patch", User: "ci", Version: "v1", Resource: "pods", Subresource: "status", Namespace: "shop", Name: "web",
 		Code: 403, At: time.Unix(60, 0).UTC(),
 	}
 	for _, s := range []string{
@@ -23,7 +23,7 @@ func TestParse(t *testing.T) {
 		`{"AuditId":"1","Stage":"ResponseComplete","Verb":"patch","ImpersonatedUser":{"username":"ci"},` +
 			`"User":{"username":"proxy"},"ObjectRef":` +
 			strconv.Quote(ref) + `,"ResponseStatus":{"code": 403 },"StageReceivedTime":` + at + `}`,
-		`{"protoPayload":{"authenticationInfo":{"principalEmail":"ci"},"methodName":"io.k8s.core.v1.pods.status.patch",` +
+		`{"insertId":"1","protoPayload":{"authenticationInfo":{"principalEmail":"ci"},"methodName":"io.k8s.core.v1.pods.status.patch",` +
 			`"resourceName":"core/v1/namespaces/shop/pods/web/status","status":{"code":7}},"timestamp":` + at + `}`,
 	} {
 		got, ok := Parse(s)

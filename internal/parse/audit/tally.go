@@ -49,6 +49,7 @@ type Tally struct {
 	Since, Until time.Time // either may be zero
 	ReadAt       time.Time // when a log that is still being written was read; zero for a copy
 
+	seen                                   seen
 	sum                                    Summary
 	rejected, allRejected, load, allLoad   table
 	lists, objects, resources, held        table
@@ -71,11 +72,19 @@ const (
 	annotatedFrom = 500 * time.Millisecond
 )
 
-// Add counts the final event of a request, and ignores others.
-func (t *Tally) Add(e *Event) {
+// Add counts the final event of a request, and ignores others. It reports whether it has had that event before.
+func (t *Tally) Add(e *Event) (isRepeated bool) {
 	if !e.Final() || e.At.IsZero() || e.At.Before(t.Since) || !t.Until.IsZero() && e.At.After(t.Until) {
-		return
+		return false
 	}
+	if t.seen.repeats(e) {
+		return true
+	}
+	t.count(e)
+	return false
+}
+
+func (t *Tally) count(e *Event) {
 	t.sum.Requests++
 	t.sum.From, t.sum.To = chrono.EarlierKnown(t.sum.From, e.At), chrono.Later(t.sum.To, e.At)
 	client, minute, resource, seconds := e.client(), e.At.Unix()/60, e.resource(), e.seconds()

@@ -50,3 +50,21 @@ func TestAnUnrecordedWaitIsNotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestOverlappingLogsCountEachRequestOnce(t *testing.T) {
+	var tally Tally
+	add := func(id string, second int) {
+		e, _ := Parse(`{"auditID":"` + id + `","stage":"ResponseComplete","verb":"get","stageTimestamp":"` + time.Unix(int64(60+second), 0).UTC().Format(time.RFC3339) + `"}`)
+		tally.Add(&e)
+	}
+	for _, file := range [][2]int{{0, 300}, {100, 400}} {
+		for i := file[0]; i < file[1]; i++ {
+			add(strconv.Itoa(i), i)
+		}
+	}
+	add("chosen-by-the-client", 1)
+	add("chosen-by-the-client", 2)
+	if got := tally.Summary().Requests; got != 402 {
+		t.Errorf("got %d requests, want 402", got)
+	}
+}
