@@ -51,7 +51,7 @@ type Group struct {
 	Reasons                 []Reason      // why none of them takes it
 	Tolerations             []corev1.Toleration
 	View                    objects.View  // of the example
-	Namespaces              []string      // of the pods; the first few
+	Namespaces              []string      // of the pods, sorted
 	Newest                  time.Duration // how long the last of them has waited
 	Deployments             []string      // namespace/name of those whose pods are among the unschedulable; the first few
 	// Cohort is what unschedulable pods ask for in vain, if that is their own fault: a selector, or a request that no node could meet.
@@ -231,8 +231,8 @@ func (g *Group) count(age time.Duration, undated bool) {
 }
 
 func (g *Group) addNamespace(name string) {
-	if len(g.Namespaces) < maxOwners && !slices.Contains(g.Namespaces, name) {
-		g.Namespaces = append(g.Namespaces, strings.Clone(name))
+	if i, isKnown := slices.BinarySearch(g.Namespaces, name); !isKnown {
+		g.Namespaces = slices.Insert(g.Namespaces, i, strings.Clone(name))
 	}
 }
 
