@@ -54,7 +54,7 @@
 //   - A job that drops process_start_time_seconds or the metric that identifies its component is not used.
 //   - Applications run etcd too. Without a member list or etcd pods, only the job kube-etcd, the job etcd in kube-system
 //     and the namespace openshift-etcd count as the cluster's etcd. Checks that need the member list stay unknown.
-//   - If the cluster names no instances, ktriage cannot verify that Prometheus monitors this cluster.
+//   - Without kube-state-metrics, only the names and addresses of the instances show that Prometheus monitors this cluster.
 //   - The look-back covers the instances that exist now, under their present target labels. It misses an API server that
 //     was replaced by one with another address, and what a process counted between its last scrape and its exit.
 package prometheus

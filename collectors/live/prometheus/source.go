@@ -63,6 +63,9 @@ func Open(ctx context.Context, c Config, behind collectors.Source) (*Source, err
 	if s.now, err = client.time(ctx); err != nil {
 		return nil, err
 	}
+	if gap := s.checkCluster(ctx); gap != nil {
+		return nil, gap
+	}
 	return s, nil
 }
 

@@ -27,6 +27,7 @@ type shelf struct {
 	queries []string
 	drops   string // a further family that the member serves
 	past    []past // what a range query gives; it fails without
+	created int64  // of the namespace kube-system; 0 without kube-state-metrics
 	points  int64  // of the last range query
 }
 
@@ -52,7 +53,9 @@ func (s *shelf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveRange(w, r)
 	case q == "time()":
 		fmt.Fprintf(w, `{"status":"success","data":{"resultType":"scalar","result":[%d,"%d"]}}`, s.now.Unix(), s.now.Unix())
-	case strings.HasPrefix(q, "up{"):
+	case strings.HasPrefix(q, "kube_namespace_created") && s.created != 0:
+		vector(fmt.Sprintf(`{"metric":{},"value":[0,"%d"]}`, s.created))
+	case strings.HasPrefix(q, "up{"), strings.HasPrefix(q, "kube_namespace_created"):
 		vector()
 	case strings.HasPrefix(q, "group by"):
 		vector(append([]string{`{"metric":{"job":"etcd","instance":"10.0.0.11:2381"},"value":[0,"1"]}`}, s.more...)...)
