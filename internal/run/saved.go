@@ -2,9 +2,11 @@ package run
 
 import (
 	"bufio"
+	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"time"
 
@@ -50,6 +52,9 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 	defer in.Close()
 	buf := bufio.NewReader(in)
 	if head, _ := buf.Peek(2); len(head) == 2 && head[0] == 0x1f && head[1] == 0x8b {
+		if r := readPacked(buf); r != nil {
+			return r, nil
+		}
 		return nil, usererr.Hint(usererr.Usagef("%s: %s %w", what, file, errArchive),
 			"diagnose it first: "+env.Name+" doctor --from "+file+" -o json > FILE.json")
 	}
@@ -59,4 +64,18 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 			"a report is what "+env.Name+" doctor -o json writes")
 	}
 	return r, nil
+}
+
+// readPacked returns the report in a gzip file, such as a ConfigMap's report.json.gz, or nil if that holds something else.
+func readPacked(in io.Reader) *report.Report {
+	z, err := gzip.NewReader(in)
+	if err != nil {
+		return nil
+	}
+	content := bufio.NewReader(z)
+	if head, _ := content.Peek(1); string(head) != "{" { // do not unpack a whole capture
+		return nil
+	}
+	r, _ := report.Read(content)
+	return r
 }
