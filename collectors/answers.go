@@ -9,6 +9,7 @@ import (
 type collected struct {
 	valueType reflect.Type
 	answers   []Answer[any]
+	reads     [][]Read // by index of answers
 }
 
 // answersTo returns the stored answers, which the caller must not change.

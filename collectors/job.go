@@ -118,7 +118,7 @@ func (j *job) finish(s *Snapshot) any {
 	if j.gap != nil {
 		return j.gap
 	}
-	answers := make([]Answer[any], len(j.parts))
+	answers, reads := make([]Answer[any], len(j.parts)), make([][]Read, len(j.parts))
 	for i, p := range j.parts {
 		var value any
 		gap, void := j.read(p, func(replies []Answered) (err error) {
@@ -132,8 +132,9 @@ func (j *job) finish(s *Snapshot) any {
 			value = reflect.Zero(j.valueType).Interface()
 		}
 		answers[i] = Answer[any]{Target: p.target, Value: value, Gap: gap, FailedSample: p.failedSample()}
+		reads[i] = p.reads()
 	}
-	return collected{j.valueType, answers}
+	return collected{j.valueType, answers, reads}
 }
 
 // valueOf calls the fact's Derive, Done or Read.

@@ -35,7 +35,7 @@ func (a *app) accept() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept [PROBLEM]",
 		Short: "Silence a known problem until it expires, gets worse or spreads",
-		Long: `Accept one problem with its symptoms. It then takes one line in the report, does
+		Long: `Accept one problem with its symptoms. It then appears only under Ignored, does
 not count for the exit code, and is not announced. It is reported again when the
 acceptance expires, and while it is worse or affects more than it does now.
 
@@ -114,7 +114,7 @@ func (a *app) runAccept(ctx context.Context, f *acceptFlags, name string) error 
 	}
 	if name == "" {
 		fmt.Fprint(a.Stdout, a.Rename(acceptview.List(a.screen(), rep)))
-		return nil
+		return exitIfCritical(rep.Status)
 	}
 	problem, acceptance, err := accept.Choose(rep, name)
 	if err != nil {

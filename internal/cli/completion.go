@@ -72,7 +72,7 @@ func (a *app) completes(root *cobra.Command) {
 		})
 	case "pending":
 		root.ValidArgsFunction = first(a.pendingPods)
-	case "doctor", "report", "serve", "vitals", "certs", "load", "permissions", "checks", "version", "view", "status", "perf", "top", "watch":
+	case "permissions", "checks", "version", "view", "watch": // the other commands take files
 		root.ValidArgsFunction = cobra.NoFileCompletions
 	}
 }

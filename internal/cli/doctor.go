@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
@@ -186,8 +188,11 @@ critical, unknown, warning, ok.`,
 func workloadAndFiles(args []string) (w workload.Ref, files []string, _ error) {
 	for _, arg := range args {
 		switch ref, isWorkload := workload.Parse(arg); {
-		case !isWorkload || isInput(arg) || looksLikeFile(arg):
+		case isInput(arg) || looksLikeFile(arg) || (!isWorkload && !looksLikeObject(arg)):
 			files = append(files, arg)
+		case !isWorkload:
+			return w, nil, usererr.Hint(usererr.Usagef("%s is neither a file nor a workload (deploy, sts, ds, job or pod)", arg),
+				"without it, ktriage doctor checks the whole cluster")
 		case w.Name != "":
 			return w, nil, usererr.Usagef("doctor takes one workload, got %s and %s", w, ref)
 		default:
@@ -195,6 +200,12 @@ func workloadAndFiles(args []string) (w workload.Ref, files []string, _ error) {
 		}
 	}
 	return w, files, nil
+}
+
+// looksLikeObject reports whether a missing path, such as node/cp-1, was meant as kubectl's KIND/NAME.
+func looksLikeObject(arg string) bool {
+	kind, name, _ := strings.Cut(arg, "/")
+	return len(validation.IsDNS1035Label(kind)) == 0 && len(validation.IsDNS1123Subdomain(name)) == 0 && !isInput(kind)
 }
 
 // looksLikeFile reports whether a missing path, such as deploy/values.yaml, was meant as a file.

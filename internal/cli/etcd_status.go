@@ -19,7 +19,8 @@ func (a *app) etcdStatus() *cobra.Command {
 		Use:   "status [FILE...]",
 		Short: "Show each member's role, version, size, raft state and alarms",
 		Long: `Query all members at once and show role, version, database size and use, quota,
-raft term and index, lag behind the leader, revision, alarms and errors.
+raft term and index, lag behind the leader, revision, alarms and errors. The
+headline also says if a member's disk or network is slow.
 
 A ? marks a value that could not be read; the reason follows the table. n/a
 means that this etcd version does not report it. Without an etcd client
@@ -28,8 +29,8 @@ certificate, the table is built from etcd's metrics, or from the API servers'.
 --hash compares the members' data at one revision. Each member reads its whole
 database, which takes seconds per GiB.
 
-Exit codes: 0 all members responded, 2 members are inconsistent, 3 a query
-failed, 64 usage error.`,
+Exit codes: 0 all members responded, 2 critical (such as an alarm, a lost quorum
+or inconsistent members), 3 a query failed, 64 usage error.`,
 		Example: `  ktriage etcd status
   ktriage etcd status -o wide
   ktriage etcd status --hash
@@ -53,7 +54,7 @@ failed, 64 usage error.`,
 			case doc.SplitBrain != "":
 				return coded{usererr.Hint(fmt.Errorf("split brain: %s", doc.SplitBrain),
 					"see ktriage explain etcd-split-brain"), ExitCritical}
-			case doc.Hash != nil && doc.Hash.Status == checks.Critical:
+			case doc.Status == checks.Critical:
 				return exitCode(ExitCritical)
 			case !doc.Whole():
 				if !doc.Answered() {

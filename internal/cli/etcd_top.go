@@ -34,7 +34,7 @@ counts, growth and writes, and from Kubernetes 1.34 their size estimates.
 
 --from also reads a snapshot or the data directory of a stopped member.
 
-Exit codes: 0, 3 incomplete data, 64 usage error.`,
+Exit codes: 0, 2 a damaged database file, 3 incomplete data, 64 usage error.`,
 		Example: `  ktriage etcd top
   ktriage etcd top --depth 2 --limit 50
   ktriage etcd top --prefix /registry/events/ --sample 0
@@ -62,6 +62,9 @@ Exit codes: 0, 3 incomplete data, 64 usage error.`,
 			etcdview.ConnectGaps(a.Connection, doc.Gaps)
 			if err := out.draw(a, doc); err != nil {
 				return err
+			}
+			if doc.File != nil && doc.File.Damage != "" {
+				return exitCode(ExitCritical)
 			}
 			if doc.Stopped != "" || len(doc.Gaps) > 0 && (!opts.FromMetrics || len(doc.Groups) == 0) {
 				return exitCode(ExitUnknown)

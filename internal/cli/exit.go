@@ -96,6 +96,20 @@ func exitFor(s checks.Status, bar int) error {
 	return nil
 }
 
+// exitIfCritical is the end of a command that shows numbers, and has a critical headline if they are that bad.
+func exitIfCritical(s checks.Status) error { return exitFor(s, bars["critical"]) }
+
+// quietIfShown turns an error that the output has shown into its exit code.
+func quietIfShown(err error) error {
+	switch {
+	case errors.Is(err, run.ErrCritical):
+		return exitCode(ExitCritical)
+	case errors.Is(err, run.ErrBlind):
+		return exitCode(ExitUnknown)
+	}
+	return err
+}
+
 func doctorExit(o run.Outcome, bar int) error {
 	if o.NoData && bar != bars["never"] {
 		return exitCode(ExitUnknown)

@@ -29,8 +29,8 @@ Secret data is never fetched. Rates are estimates. Given an audit log, it
 shows the busiest minute of each heavy client. Given the log of etcd or the API
 server, it sums the slow, large lists by resource.
 
-Exit codes: 0, 3 incomplete data, 64 usage error. To fail on a finding, use
-ktriage doctor.`,
+Exit codes: 0, 2 a critical finding, 3 incomplete data, 64 usage error. To fail
+on a warning, use ktriage doctor.`,
 		Example: `  ktriage load
   ktriage load --window 15s --resource jobs.batch
   ktriage load -o json | jq '.writers[0]'
@@ -65,6 +65,11 @@ ktriage doctor.`,
 			// Redaction comes first, because wrapping can separate a secret from its name.
 			if err := out.write(a, doc, func(bool) string { return redact.Output(doc).Text(a.screen()) }); err != nil {
 				return err
+			}
+			for _, f := range doc.Findings {
+				if err := exitIfCritical(f.Status); err != nil {
+					return err
+				}
 			}
 			if !doc.Complete() {
 				return exitCode(ExitUnknown)

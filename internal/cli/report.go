@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -49,8 +50,9 @@ could not be delivered is sent by the next run.
 
 With --contexts, each context gets its own directory below --dir.
 
-Exit codes: 0 delivered, 5 a delivery failed, 64 usage error. With --fail-on,
-doctor's exit codes apply too; 5 takes precedence.`,
+Exit codes: 0 checked and delivered, 2 a problem is critical, 3 the cluster could
+not be checked, 5 a delivery failed, 64 usage error. 5 takes precedence. With
+--fail-on never, a problem does not change the exit code.`,
 		Example: `  ktriage report --dir /var/lib/ktriage --keep 200
   ktriage report --to-configmap ktriage/report --events
   KTRIAGE_WEBHOOK_URL=https://… ktriage report --dir /var/lib/ktriage`,
@@ -75,10 +77,13 @@ doctor's exit codes apply too; 5 takes precedence.`,
 				return err
 			}
 			defer d.Close()
-			nf.SSH.Deep = deep
+			nf.SSH.Deep, nf.SSH.Revisit = deep, d.Viewpoints()
 			open := func() (*run.Origin, error) { return a.OpenWithSSH(cmd.Context(), f.options(), nf.SSH) }
 			o, err := open()
 			if err != nil {
+				if len(f.From) == 0 {
+					d.DeliverFailure(cmd.Context(), err)
+				}
 				return err
 			}
 			defer o.Close()
@@ -93,6 +98,9 @@ doctor's exit codes apply too; 5 takes precedence.`,
 			if !sent.Delivered {
 				return exitCode(ExitNotDelivered)
 			}
+			if rep.IsBlind() {
+				return cmp.Or(exitFor(rep.Status, bar), error(exitCode(ExitUnknown)))
+			}
 			return exitFor(rep.Status, bar)
 		},
 	}
@@ -104,7 +112,7 @@ doctor's exit codes apply too; 5 takes precedence.`,
 	sel.add(cmd.Flags())
 	many.addSelection(cmd.Flags())
 	nf.addSSH(cmd.Flags())
-	cmd.Flags().StringVar(&failOn, "fail-on", "never", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")
+	cmd.Flags().StringVar(&failOn, "fail-on", "critical", "lowest `status` that gives a non-zero exit code: warning, unknown, critical or never")
 	cmd.Flags().StringVar(&to.Record, "record", "", "also save a capture of this run to `FILE`.tar.gz")
 	cmd.Flags().BoolVar(&deep, "deep", false, deepUsage)
 	return cmd

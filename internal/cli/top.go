@@ -29,8 +29,9 @@ when the cluster responds slowly; the display shows the age of the data.
 With --once, or without a terminal, it prints one frame and exits. With
 TERM=dumb it prints one frame after another.
 
-Exit codes: 0, or 3 without a kubeconfig or a valid login. With --once, also 3
-if no metric could be read.`,
+Exit codes: 0, or 3 without a kubeconfig or a valid login. With --once or
+without a terminal, also 2 if the status is critical, and 3 if no metric could be
+read.`,
 		Example: `  ktriage top
   ktriage top --context prod --interval 10s
   ktriage top --once
@@ -51,10 +52,10 @@ if no metric could be read.`,
 			if err != nil {
 				return err
 			}
-			return top.Run(cmd.Context(), a.Env, top.Options{
+			return quietIfShown(top.Run(cmd.Context(), a.Env, top.Options{
 				Source: f.options(), Checks: run.AtDepth(chosen, false, sel.only...),
 				Interval: every, Once: once, Color: look.options(a).Color,
-			})
+			}))
 		},
 	}
 	f.add(cmd.Flags(), true)

@@ -21,7 +21,7 @@ func (a *app) vitals() *cobra.Command {
 latency and size, Pending pods, queues and lease holders. A ! marks a value
 that is higher than recommended.
 
-Exit codes: 0, or 3 if no metric could be read.`,
+Exit codes: 0, 2 if a problem is critical, or 3 if no metric could be read.`,
 		Example: `  ktriage vitals
   ktriage vitals --window 30s -o json`,
 		Args: fileArgs,
@@ -44,7 +44,7 @@ Exit codes: 0, or 3 if no metric could be read.`,
 			if len(rep.Vitals) == 0 {
 				return run.ErrNoMetrics
 			}
-			return nil
+			return exitIfCritical(rep.Status)
 		},
 	}
 	f.add(cmd.Flags(), true)

@@ -26,8 +26,9 @@ minute. Each episode is saved as a capture, which ktriage doctor --from replays.
 On a control-plane node, also name the processes that used the disk and CPU.
 With -o json, each line is one object.
 
-Exit codes: 0 after --for, SIGINT or SIGTERM, whatever was found; 3 if watching
-failed; 64 usage error. An open episode is saved first.`,
+Exit codes after --for, SIGINT or SIGTERM: 2 if a critical problem is still open,
+3 if the cluster cannot be checked, and otherwise 0. An open episode is saved
+first. A usage error is 64.`,
 		Example: `  ktriage watch
   ktriage watch --dir /var/tmp/ktriage --keep 50
   ktriage watch --for 12h -o json > episodes.jsonl`,
@@ -54,7 +55,7 @@ failed; 64 usage error. An open episode is saved first.`,
 			opts.Source, opts.Node, opts.JSON = f.options(), nf.options(), format == "json"
 			opts.Checks = run.AtDepth(chosen, false, sel.only...)
 			opts.Partial = len(sel.only) > 0
-			return watch.Run(cmd.Context(), a.Env, opts)
+			return quietIfShown(watch.Run(cmd.Context(), a.Env, opts))
 		},
 	}
 	fs := cmd.Flags()

@@ -20,10 +20,10 @@ const acceptedKey = "accepted"
 
 func (p *parser) acceptance(n *yaml.Node) report.Acceptance {
 	a := report.Acceptance{From: fmt.Sprintf("%s:%d", p.file, n.Line)}
-	var expires, atMost, level, namespaces string
+	var expires, atMost, level, namespaces, work string
 	p.fields(n, "an accepted problem",
 		p.wordField("id", &a.ID), p.wordField("reason", &a.Reason), p.wordField("expires", &expires), p.wordField("server", &a.Server),
-		p.wordField("at-most", &atMost), p.wordField("impact", &level), p.wordField("namespaces", &namespaces),
+		p.wordField("at-most", &atMost), p.wordField("impact", &level), p.wordField("namespaces", &namespaces), p.wordField("work", &work),
 		field{"covers", func(n *yaml.Node) {
 			p.items(n, "covers", func(n *yaml.Node) { a.Covers = append(a.Covers, p.covered(n)) })
 		}},
@@ -49,6 +49,9 @@ func (p *parser) acceptance(n *yaml.Node) report.Acceptance {
 	}
 	if a.Impact = impact.Level(level); level != "" && !slices.Contains(impact.Levels, a.Impact) {
 		p.fail(n, "impact: %q is not one of %v", level, impact.Levels)
+	}
+	if a.Work = report.Work(work); work != "" && a.Work != report.WorkContinues && a.Work != report.WorkFails {
+		p.fail(n, "work: %q is neither %s nor %s", work, report.WorkContinues, report.WorkFails)
 	}
 	if a.Namespaces, err = strconv.Atoi(namespaces); namespaces != "" && (err != nil || a.Namespaces < 0) {
 		p.fail(n, "namespaces: %q is not a number of namespaces", namespaces)

@@ -136,6 +136,9 @@ func entryLines(a report.Acceptance) []string {
 	if a.Impact != "" {
 		lines = append(lines, "  impact: "+string(a.Impact))
 	}
+	if a.Work != "" {
+		lines = append(lines, "  work: "+string(a.Work))
+	}
 	if a.Namespaces > 1 {
 		lines = append(lines, "  namespaces: "+strconv.Itoa(a.Namespaces))
 	}

@@ -104,6 +104,25 @@ func (r Result) Viewpoints() (out []*collectors.Snapshot) {
 	return out
 }
 
+// Collected returns the snapshots of each viewpoint, by node. The first is that of the primary pass.
+func (r Result) Collected() map[string][]*collectors.Snapshot {
+	all := map[string][]*collectors.Snapshot{}
+	views := r.Views
+	if views == nil {
+		views = []View{{Result: r}}
+	}
+	for _, v := range views {
+		own := []*collectors.Snapshot{v.Snapshot, v.CompanionFacts}
+		for _, followUp := range []*Result{v.Logs, v.Proxies} {
+			if followUp != nil {
+				own = append(own, followUp.Snapshot)
+			}
+		}
+		all[v.Node] = slices.DeleteFunc(own, func(s *collectors.Snapshot) bool { return s == nil })
+	}
+	return all
+}
+
 // Entities lists the nodes, instances and members that any view has seen.
 func (r Result) Entities() *entity.List { return entity.Read(r.Viewpoints()...) }
 

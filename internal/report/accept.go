@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -30,10 +31,14 @@ type Acceptance struct {
 	AtMost     checks.Status `json:"atMost"`
 	Impact     impact.Level  `json:"impact,omitempty"`
 	Namespaces int           `json:"namespaces,omitempty"`
+	// Work says whether requests or pods failed. An acceptance of a delay does not cover failures.
+	Work Work `json:"work,omitempty"`
 	// From says where it is stored.
 	From string `json:"from,omitempty"`
 	// State is "applied", "exceeded", "expired" or "unmatched" in a report.
 	State AcceptanceState `json:"state,omitempty"`
+	// Headline is that of the problem which it was applied to.
+	Headline string `json:"headline,omitempty"`
 }
 
 // An AcceptanceState says what an acceptance did in a run.
@@ -57,7 +62,7 @@ func (c Cluster) Key() string {
 
 // AcceptanceOf returns the acceptance of some parts of a problem, without its reason and expiry.
 func AcceptanceOf(p Problem, parts []Identity) Acceptance {
-	a := Acceptance{ID: p.ID, Covers: parts, AtMost: p.Status, Impact: p.Impact, Namespaces: p.Affected.Namespaces}
+	a := Acceptance{ID: p.ID, Covers: parts, AtMost: p.Status, Impact: p.Impact, Namespaces: p.Affected.Namespaces, Work: p.Work}
 	if len(parts) < len(p.AllParts()) {
 		a.ID = parts[0].ID()
 	}
@@ -110,6 +115,7 @@ func (r *Report) accept(run Run, ids []identities, by []*SuppressedBy) {
 		p.setIdentity(ids[i])
 		p.setState(d.Course(), run)
 		p.Impact, p.Affected, p.Condition, p.Confidence = d.Impact.Level, d.Impact.Affected, d.Condition, d.Confidence
+		p.Work = workOf(d)
 		if a := r.acceptanceOf(p); a != nil {
 			r.Accepted = append(r.Accepted, p.Brief())
 			suppressAll(d, SuppressedBy{Reason: a.Reason, Expires: a.Expires, From: a.From, Problem: p.ID}, run.Findings, by)
@@ -125,7 +131,7 @@ func (r *Report) acceptanceOf(p Problem) *Acceptance {
 	for i := range r.Acceptances {
 		if a := &r.Acceptances[i]; a.State != AcceptanceExpired && slices.ContainsFunc(p.AllParts(), a.covers) {
 			isNoWorse := p.Status.Severity() <= a.AtMost.Severity() && (a.Impact == "" || p.Impact.Compare(a.Impact) >= 0)
-			used, isWithin, namespaces = append(used, a), isWithin && isNoWorse, namespaces+a.Namespaces
+			used, isWithin, namespaces = append(used, a), isWithin && isNoWorse && !p.NewlyFails(a.Work, a.Impact), namespaces+a.Namespaces
 		}
 	}
 	isUncovered := func(part Identity) bool {
@@ -136,7 +142,7 @@ func (r *Report) acceptanceOf(p Problem) *Acceptance {
 		if !isAccepted {
 			a.State = AcceptanceExceeded
 		} else if a.State == AcceptanceUnmatched {
-			a.State = AcceptanceApplied
+			a.State, a.Headline = AcceptanceApplied, p.Headline()
 		}
 	}
 	if !isAccepted {
@@ -212,6 +218,10 @@ func (a Acceptance) Line() string {
 		return fmt.Sprintf("the acceptance of %s does not apply, because the problem is worse or has spread", subject)
 	case AcceptanceUnmatched:
 		return fmt.Sprintf("the acceptance of %s matches no problem; if that is repaired, run ktriage accept --remove %s", subject, a.ID)
+	}
+	if a.Headline != "" {
+		what, _, _ := strings.Cut(a.Headline, "; ")
+		return fmt.Sprintf("%s. Accepted for %s, %s: %s", what, subject, a.Ends(), a.Reason)
 	}
 	return fmt.Sprintf("%s, %s: %s", subject, a.Ends(), a.Reason)
 }

@@ -54,6 +54,8 @@ type Run struct {
 	Origins map[diagnose.Hop][]origin.Origin
 	// Views are the snapshots of a run with several viewpoints, by node, with "" for a workstation. Snapshot is one of them.
 	Views map[string]*collectors.Snapshot
+	// Collected has all snapshots of each viewpoint, that of its primary pass first.
+	Collected map[string][]*collectors.Snapshot
 	// Unread, if set, is told each command of a step that would only read. ForSteps is Snapshot with what was read in their place, or nil.
 	Unread   func(command.Line)
 	ForSteps *collectors.Snapshot
@@ -124,7 +126,7 @@ func New(r Run) *Report {
 		problem.CauseEnded = p.Root.Observation.Ended()
 		problem.setRecurrence(p, r.Activities)
 		problem.Budget, problem.Taker = bottleneck.BudgetOf(p.Findings(), r.Budgets), cmp.Or(p.Root.Values(condition.Taker)...)
-		problem.Impact, problem.Affected = p.Impact.Level, rep.affectedBy(p)
+		problem.Impact, problem.Affected, problem.Work = p.Impact.Level, rep.affectedBy(p), workOf(p)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		if slices.ContainsFunc(problem.Origins, func(o origin.Origin) bool { return o.Deliberate }) {
 			p.Candidates = nil
@@ -151,6 +153,8 @@ func New(r Run) *Report {
 			recalled[f.Check] = true
 		}
 	}
+	read := newLedger(r)
+	rep.Sources = read.sources(r)
 	rep.Findings = slices.Grow(rep.Findings, len(r.Findings))
 	for i, f := range r.Findings {
 		if recalled[f.Check] && superseded(f, r.Findings, d) {
@@ -163,6 +167,9 @@ func New(r Run) *Report {
 			Description: describe(f), Suppressed: by[i], Periods: periods(f), Viewpoint: f.Viewpoint,
 			Origins: r.Origins[diagnose.Hop{Check: f.Check, Target: f.Target}],
 		})
+		if f.Status.Bad() || f.Status == checks.Info || f.Status == checks.Suppressed { // advice can head a problem
+			rep.Findings[len(rep.Findings)-1].ReadFrom = read.readFrom(byID[f.Check], f)
+		}
 		instances.attribute(&rep.Findings[len(rep.Findings)-1], f, rep.Problems)
 		rep.Totals.add(f.Status)
 	}

@@ -66,6 +66,8 @@ type Report struct {
 	Changes *Changes `json:"changes,omitempty"`
 	// Viewpoints are the nodes that were seen from within, with --ssh or in captures that were merged.
 	Viewpoints []string `json:"viewpoints,omitempty"`
+	// Sources say what the run could not read.
+	Sources Sources `json:"sources,omitzero"`
 	// FoundHosts are those that --ssh tried because the API server did not list the nodes.
 	FoundHosts []FoundHost `json:"foundHosts,omitempty"`
 	// Input describes the files that were read, if any.
@@ -187,6 +189,8 @@ type Problem struct {
 	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
 	Impact   impact.Level    `json:"impact,omitempty"`
 	Affected impact.Affected `json:"affected,omitzero"`
+	// Work is "fails" if requests or pods fail because of it, and else "continues". Ended problems and older reports have none.
+	Work Work `json:"work,omitempty"`
 	// Origins are the configuration objects behind the cause, with who changed them and when.
 	Origins []origin.Origin `json:"origins,omitempty"`
 	// Condition is the kind of fault, whichever check observed it: see causes.md.
@@ -299,6 +303,8 @@ type Finding struct {
 	Periods []Period `json:"periods,omitempty"`
 	// Viewpoint is the one of the report's viewpoints that it was observed from. It is empty for the workstation.
 	Viewpoint string `json:"viewpoint,omitempty"`
+	// ReadFrom is set for trouble and advice. Its contents are not a contract.
+	ReadFrom ReadFrom `json:"readFrom,omitzero"`
 	// Logged is set if it rests on log lines or events, and not on the present state.
 	Logged bool `json:"logged,omitempty"`
 	// Origins are those of the problem that this finding is the cause of.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -33,7 +34,7 @@ func (r *Report) PutFirst(namespace string) {
 
 // NarrowTo keeps only the problems that a workload has. If it has none and is not settled, it keeps those that can hold it up.
 func (r *Report) NarrowTo(w workload.State, gap *collectors.Gap) {
-	own, others := r.divide(func(p Problem) bool { return p.isOf(w.Ref) })
+	own, others := r.divide(func(p Problem) bool { return p.isOf(w.Ref) || r.breaksService(p, w.Ref) })
 	if len(own) == 0 && !w.Settled {
 		own, others = r.divide(func(p Problem) bool { return r.mayHoldUp(p, w.Namespace) })
 	}
@@ -98,7 +99,19 @@ func (p Problem) isIn(namespace string) bool {
 }
 
 func (p Problem) isOf(w workload.Ref) bool {
-	return slices.ContainsFunc(p.things(), func(thing condition.Ref) bool { return isWorkload(thing, w) })
+	return slices.ContainsFunc(p.things(), func(thing condition.Ref) bool {
+		// By convention, a workload's ConfigMap, Service and ServiceAccount have its name.
+		return isWorkload(thing, w) || (thing.Name == w.Name && thing.Namespace == w.Namespace && w.Namespace != "")
+	})
+}
+
+// breaksService reports whether a workload is the add-on behind a function that a problem impairs. Its pods can be ready all the same.
+func (r *Report) breaksService(p Problem, w workload.Ref) bool {
+	addOns := map[function.Function][]string{function.DNS: {"coredns", "kube-dns"}, function.Services: {"kube-proxy"}}
+	isNamed := func(name string) bool { return strings.Contains(w.Name, name) }
+	return w.Namespace == "kube-system" && slices.ContainsFunc(r.Functions, func(f function.Status) bool {
+		return slices.ContainsFunc(addOns[f.Name], isNamed) && p.Impairs(f)
+	})
 }
 
 // isWorkload reports whether a thing is a workload, or one of the objects that it has generated.

@@ -11,6 +11,9 @@ type Tracking struct {
 	// Receivers are those to which the series announces.
 	Receivers []Receiver `json:"receivers,omitempty"`
 	Incidents []Incident `json:"incidents,omitempty"`
+	// Blind is set from a run that cannot check the cluster until one that can. ToldBlind are the receivers who last heard that it cannot.
+	Blind     bool       `json:"blind,omitempty"`
+	ToldBlind []Receiver `json:"toldBlind,omitempty"`
 }
 
 // A Receiver is a destination of announcements.
@@ -35,12 +38,16 @@ type Incident struct {
 	WorstAt time.Time     `json:"worstAt,omitzero"`
 	// SpreadAt is when it was last announced to have reached further nodes or components.
 	SpreadAt time.Time `json:"spreadAt,omitzero"`
+	// FailedAt is the last run in which it made work fail.
+	FailedAt time.Time `json:"failedAt,omitzero"`
 	// Exceeded is set if it was announced because it is worse or wider than its acceptance.
 	Exceeded bool `json:"exceeded,omitempty"`
 	// Parts are those of its problem that belong to it.
 	Parts []Identity `json:"parts,omitempty"`
 	// Problem is a short form of the problem in the last run that had it.
 	Problem Problem `json:"problem"`
+	// Basis is what showed it in that run. Older reports have none.
+	Basis Basis `json:"basis,omitzero"`
 	// Owed is what each receiver has not been sent yet.
 	Owed map[Receiver]Notice `json:"owed,omitempty"`
 }
@@ -52,7 +59,7 @@ type IncidentState string
 const (
 	IncidentOpen     IncidentState = "open"
 	IncidentAccepted IncidentState = "accepted"
-	IncidentUnseen   IncidentState = "unseen" // its check had no result
+	IncidentUnseen   IncidentState = "unseen" // the data that showed it was not read again
 	IncidentEnded    IncidentState = "ended"
 )
 
@@ -75,7 +82,7 @@ func (p Problem) Brief() Problem {
 		Check: p.Check, Component: p.Component, Target: p.Target, Status: p.Status, Summary: p.Summary, Description: p.Description,
 		ID: p.ID, Identity: p.Identity, Parts: p.Parts, Effects: p.Effects,
 		State: p.State, CauseEnded: p.CauseEnded, FirstSeen: p.FirstSeen, LastSeen: p.LastSeen, Periods: p.Periods[max(0, len(p.Periods)-mostPeriods):],
-		Impact: p.Impact, Affected: p.Affected, Condition: p.Condition, Confidence: p.Confidence, Doc: p.Doc,
+		Impact: p.Impact, Work: p.Work, Affected: p.Affected, Condition: p.Condition, Confidence: p.Confidence, Doc: p.Doc,
 		Evidence: []checks.Evidence{}, Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: []Remedy{},
 	}
 }

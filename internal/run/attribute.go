@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -32,11 +33,17 @@ func (s Spec) attribute(ctx context.Context, r Result) Result {
 			return cleared
 		}
 	}
-	return s.checkKnown(load.With(r.Snapshot, s.Investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan})), cs)
+	survey, reads := s.investigate(ctx, r.Snapshot, load.Options{Span: sampleSpan})
+	return s.checkKnown(load.With(r.Snapshot, survey).WithReads(load.Attribution, reads), cs)
 }
 
 // Investigate runs [load.Investigate] with the spec's source and recorder.
 func (s Spec) Investigate(ctx context.Context, snap *collectors.Snapshot, o load.Options) *load.Survey {
+	survey, _ := s.investigate(ctx, snap, o)
+	return survey
+}
+
+func (s Spec) investigate(ctx context.Context, snap *collectors.Snapshot, o load.Options) (*load.Survey, []collectors.Read) {
 	ctx, cancel := s.bound(ctx, load.MaxRounds*o.Span+sampleSlack)
 	defer cancel()
 	end := time.Now().Add(o.Span)
@@ -49,6 +56,16 @@ func (s Spec) Investigate(ctx context.Context, snap *collectors.Snapshot, o load
 		}
 		return s.Source.Fetch(ctx, r)
 	}))
-	o.Source, o.Recorder = src, opts.Recorder
-	return load.Investigate(ctx, snap, o)
+	var mu sync.Mutex
+	var reads []collectors.Read
+	o.Recorder = opts.Recorder
+	o.Source = sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+		reply, err := src.Fetch(ctx, r)
+		mu.Lock()
+		defer mu.Unlock()
+		reads = append(reads, collectors.ReadOf(r, collectors.AsGap(err, collectors.Unreachable)))
+		return reply, err
+	})
+	survey := load.Investigate(ctx, snap, o)
+	return survey, reads
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -42,7 +43,8 @@ type DoctorOptions struct {
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
 	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
 
-	listsReverts bool // see Job
+	listsReverts bool              // see Job
+	awaited      []report.Incident // the problems that a wait has not seen end
 }
 
 // A Diagnosis runs a job.
@@ -52,7 +54,7 @@ type Diagnosis func(Job) (*report.Report, error)
 type Outcome struct {
 	Report *report.Report
 	Status checks.Status // of the report or, with a baseline, of the changes
-	NoData bool          // no check could be evaluated on a live cluster
+	NoData bool          // no check could be evaluated on a live cluster, or none for a problem that was awaited
 
 	reverts []Revert // only if the options list them
 	// beganInStall says that the first lists timed out, and that the API server has answered since.
@@ -73,9 +75,8 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 		if err != nil {
 			return false, err
 		}
-		d.For = out.Report.Recognize(d.For)
-		out = out.despite(d.tolerates)
-		return d.Passes(out.despite(d.skips)) && !awaitsScheduler(out.Report), nil
+		out, done = d.judgeWait(out)
+		return done, nil
 	}, func() { env.Note("waiting: %s", d.obstacle(out.Report)) })
 	if err != nil {
 		return out, err
@@ -87,6 +88,33 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 		}
 	}
 	return out, nil
+}
+
+// judgeWait reports whether a wait is over. A problem that it has waited for must have been seen to end.
+func (d *DoctorOptions) judgeWait(out Outcome) (_ Outcome, isOver bool) {
+	rep := out.Report
+	d.For = rep.Recognize(d.For)
+	out = out.despite(d.tolerates)
+	isOver = d.Passes(out.despite(d.skips)) && !awaitsScheduler(rep)
+	if d.Wait == 0 || rep.Upgrade != nil || d.Workload.Name != "" { // their status does not come from the problems
+		return out, isOver
+	}
+	followed := incident.Follow(d.awaited, rep)
+	d.awaited = nil
+	for _, x := range followed {
+		isUnseen := x.State == report.IncidentUnseen
+		isObstacle := !d.Passes(Outcome{Report: rep, Status: x.Worst}) && (isUnseen || !d.skips(rep, x.Problem))
+		if !isObstacle || (x.State != report.IncidentOpen && !isUnseen) {
+			continue
+		}
+		d.awaited = append(d.awaited, x.Incident)
+		if isUnseen && (isOver || out.NoData) {
+			rep.AddUnseen(x.Problem, x.Recheck)
+			out.Status, out.NoData, isOver = checks.Unknown, true, false
+		}
+	}
+	d.Node.SSH.Revisit = incident.Viewpoints(d.awaited)
+	return out, isOver
 }
 
 // awaitsScheduler reports whether the scheduler has no leader, but may still reconnect. That is no problem yet, and no success.

@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -188,7 +189,7 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Acceptances: env.Config.Acceptances(),
 		Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
 		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
-		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(), Drifts: r.Drifts,
+		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(), Collected: r.Collected(), Drifts: r.Drifts,
 	}
 }
 
@@ -206,6 +207,12 @@ func AtDepth(cs []*checks.Check, deep bool, named ...string) []*checks.Check {
 		return c.Deep && !deep && !slices.Contains(named, string(c.ID))
 	})
 }
+
+// These errors end a command whose output has already said so.
+var (
+	ErrCritical = errors.New("a problem is critical")
+	ErrBlind    = errors.New("the cluster cannot be checked")
+)
 
 // SawNothing reports whether no check could be evaluated. Such a run does not
 // pass --fail-on critical.

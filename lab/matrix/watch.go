@@ -47,7 +47,7 @@ func (p Program) Report(ctx context.Context, args ...string) (Report, error) {
 // Scheduled runs ktriage report --dir, and returns what it stored. The caller sees that directory as local.
 func (p Program) Scheduled(ctx context.Context, dir, local string) (Report, error) {
 	start := time.Now()
-	out, err := p(ctx, "report", "--dir", dir).CombinedOutput()
+	out, err := p(ctx, "report", "--fail-on=never", "--dir", dir).CombinedOutput()
 	if err != nil {
 		return Report{}, fmt.Errorf("run ktriage report: %w\n%s", err, out)
 	}
@@ -150,7 +150,7 @@ func (w *Watch) Stop() error {
 	}
 	kill := time.AfterFunc(time.Minute, func() { syscall.Kill(w.pid, syscall.SIGKILL) })
 	defer kill.Stop()
-	if err := errors.Join(syscall.Kill(w.pid, syscall.SIGTERM), w.cmd.Wait()); err != nil {
+	if err := errors.Join(syscall.Kill(w.pid, syscall.SIGTERM), w.cmd.Wait()); err != nil && w.cmd.ProcessState.ExitCode() != ExitCritical {
 		return fmt.Errorf("stop ktriage watch: %w\n%s", err, &w.stderr)
 	}
 	return nil

@@ -19,6 +19,7 @@ patches:
       path: /spec/jobTemplate/spec/template/spec/containers/0/args
       value:
       - report
+      - --fail-on=never
       - --to-configmap=ktriage/report
       - --events
       - --etcd-cacert=/etc/kubernetes/pki/etcd/ca.crt

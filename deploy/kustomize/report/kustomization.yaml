@@ -10,7 +10,7 @@ patches:
   patch: |
     - op: replace
       path: /spec/jobTemplate/spec/template/spec/containers/0/args
-      value: [report, --to-configmap=ktriage/report, --events]
+      value: [report, --fail-on=never, --to-configmap=ktriage/report, --events]
     - op: remove
       path: /spec/jobTemplate/spec/template/spec/containers/0/env/0 # KTRIAGE_STATE_CONFIGMAP
 # The state is in the report, so base's ConfigMap is not needed.

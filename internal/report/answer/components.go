@@ -270,7 +270,7 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component):
 		case slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return p.CauseEnded && p.Check == f.Check && p.Target.Is(f.Target) }):
 			state = past
-		case f.Explained:
+		case f.Explained, len(f.Affects) > 1 && f.Subject.Kind == c.RefFile: // a file between two components, such as a client certificate
 			state = cmp.Or(state, "affected by "+causeOf(r, f))
 		default:
 			return own
@@ -282,7 +282,8 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 // causeOf says where the report has the problem that explains a finding.
 func causeOf(r *report.Report, f report.Finding) string {
 	i := slices.IndexFunc(r.Problems, func(p report.Problem) bool {
-		return slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) })
+		isSymptom := func(s report.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) }
+		return slices.ContainsFunc(p.Symptoms, isSymptom) || (p.Check == f.Check && p.Target.Is(f.Target))
 	})
 	ordinals := []string{"first", "second", "third", "fourth", "fifth"}
 	switch {

@@ -21,6 +21,9 @@ func ofWorkload(r *report.Report, depth Depth) Answer {
 			a.Rows.addCause(r.Problems[0])
 		}
 	}
+	if len(r.Problems) > 0 && scope.Gap == nil && scope.Workload.Settled {
+		a.Headline += ", but has a problem"
+	}
 	w := writer{r, depth, a.Rows}
 	if depth == Brief {
 		w.otherProblems()

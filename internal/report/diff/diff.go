@@ -23,6 +23,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/incident"
 )
 
 // key is what a verdict is on. Checks and targets keep their names.
@@ -66,14 +67,17 @@ func Compare(from, to *report.Report) *report.Changes {
 	out := &report.Changes{SchemaVersion: report.SchemaVersion, From: from.Side(), To: to.Side(), Differs: differs(from, to), Changes: []report.Change{}}
 	a, b := read(from), read(to)
 	for k, was := range a.by {
-		is, ok := b.by[k]
-		if !ok {
-			if c, ok := vanished(was, b); ok {
-				out.Changes = append(out.Changes, c)
-			}
-			continue
+		is, isListed := b.by[k]
+		c, ok := vanished(was)
+		if isListed {
+			c, ok = changed(was, is)
 		}
-		switch c, ok := changed(was, is); {
+		if ok && c.Kind == report.Gone {
+			if recheck := recheck(was, from, to); recheck.IsUnseen() {
+				c.Kind, c.Note = report.Unseen, "it was failing, and may still be; "+recheck.Why
+			}
+		}
+		switch {
 		case ok:
 			out.Changes = append(out.Changes, c)
 		case is.Status.Bad():
@@ -139,21 +143,31 @@ func changed(was, is report.Finding) (report.Change, bool) {
 	return c, true
 }
 
-// vanished is of a verdict of which the later report holds nothing.
-func vanished(was report.Finding, to side) (report.Change, bool) {
-	c := report.Change{Kind: report.Unseen, Check: was.Check, Component: was.Component, Target: was.Target, Before: verdict(was)}
-	switch {
-	case !was.Status.Bad():
-		return c, false // what was well, or not known, and is not there: a pod that has ended
-	case !to.ran[was.Check]:
-		c.Note = "this check was not run; it was failing, and may still be"
-	case to.unknown[was.Check]:
-		c.Note = "this check was incomplete; it was failing, and may still be"
-	default:
-		c.Kind = report.Gone
-		c.Note = "the check ran and no longer reports it"
+// vanished is of a verdict of which the later report holds nothing. What was well or unknown, such as a pod that has ended, is no change.
+func vanished(was report.Finding) (report.Change, bool) {
+	return report.Change{
+		Kind: report.Gone, Check: was.Check, Component: was.Component, Target: was.Target, Before: verdict(was),
+		Note: "the check ran and no longer reports it",
+	}, was.Status.Bad()
+}
+
+// recheck judges a finding with the symptoms of its problem. A symptom that the later run did not look for, such as
+// a line in a log, ends with its problem.
+func recheck(was report.Finding, from, to *report.Report) report.Recheck {
+	basis := was.Basis()
+	isOwn := func(s report.Symptom) bool { return keyOf(was) == key{s.Check, s.Target.String()} }
+	for _, p := range from.Problems {
+		if incident.IsCauseOf(p, was.Check, was.Target) {
+			basis.Symptoms = append(basis.Symptoms, from.BasisOf(p).Symptoms...)
+		}
 	}
-	return c, true
+	own := to.Recheck(basis)
+	for _, p := range from.Problems {
+		if own.Fate == report.FateSkipped && was.Logged && slices.ContainsFunc(p.Symptoms, isOwn) {
+			return to.Recheck(from.BasisOf(p))
+		}
+	}
+	return own
 }
 
 // appeared is of a verdict of which the earlier report holds nothing.

@@ -17,6 +17,8 @@ func byIdentity(c *report.Changes, from, to *report.Report) {
 		switch x.Change {
 		case report.NewTrouble, report.Worse, report.Gone:
 			addChange(c, x, from)
+		case report.Unseen:
+			keepOpen(c, x)
 		case "":
 			if x.State == report.IncidentOpen && x.Until.Equal(to.StartedAt) && x.Was.Identity.Overlaps(x.Problem.Identity) {
 				dropRenaming(c, x.Was, x.Problem)
@@ -51,6 +53,9 @@ func addChange(c *report.Changes, x incident.Followed, from *report.Report) {
 	}
 	if x.Change == report.Worse && y.Before.Status == y.After.Status {
 		y.Note = "it has spread, and now concerns " + report.Owners(x.Parts)
+		if p.NewlyFails(x.Was.Work, x.Was.Impact) {
+			y.Note = "requests or pods fail now"
+		}
 	}
 	isRoot := func(f report.Finding) bool {
 		return f.Status == p.Status && f.Check == p.Check && f.Target.Is(p.Target)
@@ -59,6 +64,23 @@ func addChange(c *report.Changes, x incident.Followed, from *report.Report) {
 		c.Same = max(0, c.Same-1) // that finding was another problem
 	}
 	c.Changes = append(c.Changes, y)
+}
+
+// keepOpen lists a problem as unseen, and none of its findings as gone. One healthy member of three says nothing about the others.
+func keepOpen(c *report.Changes, x incident.Followed) {
+	p := x.Was
+	c.Changes = slices.DeleteFunc(c.Changes, func(y report.Change) bool {
+		isSymptom := func(s report.Symptom) bool { return s.Check == y.Check && s.Target.Is(y.Target) }
+		return y.Kind == report.Gone && y.Problem == "" && (hasCause(p, y) || slices.ContainsFunc(p.Symptoms, isSymptom))
+	})
+	if i := slices.IndexFunc(c.Changes, func(y report.Change) bool { return y.Kind == report.Unseen && hasCause(p, y) }); i >= 0 {
+		c.Changes[i].Problem = x.ID
+		return
+	}
+	c.Changes = append(c.Changes, report.Change{
+		Kind: report.Unseen, Check: p.Check, Component: p.Component, Target: p.Target, Problem: x.ID,
+		Before: verdictOn(p), Note: "it was failing, and may still be; " + x.Recheck.Why,
+	})
 }
 
 // dropRenaming removes the pairs of changes which only say that a problem has another check or target now.

@@ -4,12 +4,12 @@
 // A problem continues an incident if they have a part in common: the same cause of the same owner. Then:
 //
 //   - A further workload starts an incident of its own, so that a known Pending pod hides no other.
-//   - Any other further owner, such as a second etcd member, makes the incident worse. So does a critical status.
+//   - Any other further owner, such as a second etcd member, makes the incident worse. So do a critical status, and work that newly fails.
 //
 // A problem without such an incident can still be an old one that is diagnosed differently. For example, one run sees an
 // expired Lease, and the next one sees the flag on which the scheduler exits. See explains.
 //
-// An incident ends when its check has run again and no problem continues it. It stays open while a later, wider problem may
+// An incident ends when no problem continues it and the data that showed it was read again ([report.Report.Recheck]). It stays open while a later, wider problem may
 // hide it: a pod that lacks CPU is reported as one of many when all nodes are cordoned.
 //
 // Reports of releases without identities are compared by check and target.
@@ -32,6 +32,8 @@ type Followed struct {
 	Change report.ChangeKind
 	// Was is the problem in the earlier run. It is zero for a new incident.
 	Was report.Problem
+	// Recheck is set if no problem has continued it.
+	Recheck report.Recheck
 }
 
 // In returns the incidents that a report has stored or, if it has none, one for each of its problems. The report may be nil.
@@ -40,7 +42,13 @@ func In(r *report.Report) []report.Incident {
 	case r == nil:
 		return nil
 	case r.Tracking != nil:
-		return r.Tracking.Incidents
+		all := slices.Clone(r.Tracking.Incidents)
+		for i, x := range all {
+			if j := slices.IndexFunc(r.Problems, x.Problem.Is); j >= 0 && len(x.Basis.Causes) == 0 && x.State != report.IncidentEnded {
+				all[i].Basis = r.BasisOf(r.Problems[j]) // an older release stored none
+			}
+		}
+		return all
 	}
 	return OfProblems(r)
 }
@@ -57,14 +65,15 @@ func OfProblems(r *report.Report) (all []report.Incident) {
 type sighting struct {
 	report.Problem
 	state report.IncidentState
+	basis report.Basis
 }
 
 func present(r *report.Report) (all []sighting) {
 	for _, p := range r.Problems {
-		all = append(all, sighting{p, report.IncidentOpen})
+		all = append(all, sighting{p, report.IncidentOpen, r.BasisOf(p)})
 	}
 	for _, p := range r.Accepted {
-		all = append(all, sighting{p, report.IncidentAccepted})
+		all = append(all, sighting{p, report.IncidentAccepted, r.BasisOf(p)})
 	}
 	return all
 }
@@ -74,7 +83,11 @@ func begin(p sighting, parts []identity.Identity, at time.Time) report.Incident 
 	if len(parts) > 0 && len(parts) < len(p.Parts) {
 		id = parts[0].ID()
 	}
-	return report.Incident{ID: id, State: p.state, Since: at, Until: at, Worst: p.Status, WorstAt: at, Parts: parts, Problem: p.Problem}
+	x := report.Incident{ID: id, State: p.state, Since: at, Until: at, Worst: p.Status, WorstAt: at, Parts: parts, Problem: p.Problem, Basis: p.basis}
+	if p.Work == report.WorkFails {
+		x.FailedAt = at
+	}
+	return x
 }
 
 // Follow returns the incidents after a run: the earlier ones in their order, and then the new ones.
@@ -96,6 +109,25 @@ func Follow(earlier []report.Incident, r *report.Report) []Followed {
 		}
 	}
 	return f.settleRest()
+}
+
+// Open returns the incidents that have not ended.
+func Open(all []Followed) (open []report.Incident) {
+	for _, x := range all {
+		if x.State != report.IncidentEnded {
+			open = append(open, x.Incident)
+		}
+	}
+	return open
+}
+
+// Viewpoints returns the nodes from within which the causes of some incidents were seen.
+func Viewpoints(all []report.Incident) []string {
+	var joined report.Basis
+	for _, x := range all {
+		joined.Causes = append(joined.Causes, x.Basis.Causes...)
+	}
+	return joined.Viewpoints()
 }
 
 type follower struct {
@@ -129,8 +161,9 @@ const calm = 24 * time.Hour
 // advance makes a problem the present state of an incident. If an incident has split in two, the first problem stands for it.
 func (f *follower) advance(i int, p sighting, parts []identity.Identity) {
 	x, now := &f.all[i], f.report.StartedAt
+	newlyFails := p.NewlyFails(x.Problem.Work, x.Problem.Impact)
 	wasAccepted := x.State == report.IncidentAccepted && !f.continued[i]
-	if wasAccepted && f.report.LacksAcceptances && isNoWorse(p.Status, x.Worst) {
+	if wasAccepted && f.report.LacksAcceptances && isNoWorse(p.Status, x.Worst) && !newlyFails {
 		p.state = report.IncidentAccepted
 	}
 	switch {
@@ -141,19 +174,38 @@ func (f *follower) advance(i int, p sighting, parts []identity.Identity) {
 	case p.state == report.IncidentAccepted:
 	case wasAccepted:
 		x.Change = report.NewTrouble
-		x.Exceeded = !isNoWorse(p.Status, x.Worst) || len(p.AllParts()) > len(x.Parts) || p.Impact.Compare(x.Problem.Impact) < 0
-	case !isNoWorse(p.Status, x.Worst):
+		x.Exceeded = newlyFails || !isNoWorse(p.Status, x.Worst) || len(p.AllParts()) > len(x.Parts) || p.Impact.Compare(x.Problem.Impact) < 0
+	case !isNoWorse(p.Status, x.Worst), newlyFails && now.Sub(x.FailedAt) > calm:
 		x.Change = cmp.Or(x.Change, report.Worse)
+	}
+	if p.Work == report.WorkFails {
+		x.FailedAt = now
 	}
 	if isNoWorse(x.Worst, p.Status) || now.Sub(x.WorstAt) > calm {
 		x.Worst, x.WorstAt = p.Status, now
 	}
 	if f.continued[i] {
 		x.Parts = identity.Distinct(slices.Concat(x.Parts, parts))
+		x.Basis.Causes = slices.Concat(x.Basis.Causes, p.basis.Causes)
 		return
 	}
 	f.continued[i] = true
-	x.State, x.Until, x.Parts, x.Problem = p.state, f.report.StartedAt, parts, p.Problem
+	// A member that could not be read is still a part of it, although the problem names only the others.
+	for _, cause := range x.Basis.Causes {
+		if !IsCauseOf(p.Problem, cause.Check, cause.Target) && f.report.Recheck(report.Basis{Causes: []report.Reading{cause}}).Fate == report.FateUnread {
+			p.basis.Causes = append(slices.Clip(p.basis.Causes), cause)
+		}
+	}
+	x.State, x.Until, x.Parts, x.Problem, x.Basis = p.state, f.report.StartedAt, parts, p.Problem, p.basis
+}
+
+// recheck returns what the run says about an earlier incident.
+func (f *follower) recheck(i int) report.Recheck {
+	x := f.earlier[i]
+	if len(x.Basis.Causes) == 0 { // an older release stored none
+		x.Basis.Causes = []report.Reading{{Check: x.Problem.Check, Target: x.Problem.Target}}
+	}
+	return f.report.Recheck(x.Basis)
 }
 
 // continueByParts gives each part of a problem to the incident that had it. It reports whether there was any such incident.
@@ -207,7 +259,7 @@ func (f *follower) continueByDiagnosis(p sighting) bool {
 		case wasMerged(f.earlier[i], p.Problem):
 			f.all = append(f.all, Followed{Incident: begin(p, p.AllParts(), f.report.StartedAt), Was: p.Problem})
 			return true
-		case !f.continued[i] && fateOf(x.Was, f.report) == unseen && isEffectOf(p.Problem, x.Was) && isNoWorse(p.Status, x.Worst):
+		case !f.continued[i] && isEffectOf(p.Problem, x.Was) && f.recheck(i).IsUnseen() && !p.NewlyFails(x.Was.Work, x.Was.Impact) && isNoWorse(p.Status, x.Worst):
 			return true // the cause may still be there
 		case !f.continued[i] && explains(x.Was, p.Problem):
 			f.advance(i, p, p.AllParts())
@@ -228,14 +280,15 @@ func (f *follower) settleRest() []Followed {
 		if f.continued[i] {
 			continue
 		}
-		switch fate := fateOf(x.Was, f.report); {
-		case fate == suppressed:
+		x.Recheck = f.recheck(i)
+		switch fate, isUnseen := x.Recheck.Fate, x.Recheck.IsUnseen(); {
+		case fate == report.FateSuppressed:
 			dropped = append(dropped, i)
-		case f.isSymptomNow(x.Incident):
+		case fate != report.FatePassed && f.isSymptomNow(x.Incident):
 			x.Until = f.report.StartedAt
-		case fate == unseen && x.State == report.IncidentOpen:
+		case isUnseen && x.State == report.IncidentOpen:
 			x.State, x.Change = report.IncidentUnseen, report.Unseen
-		case fate == unseen, fate == unlisted && f.mayBeHidden(x.Incident):
+		case isUnseen, fate == report.FateUnlisted && f.mayBeHidden(x.Incident):
 		default:
 			if x.State != report.IncidentAccepted {
 				x.Change = report.Gone
@@ -251,7 +304,7 @@ func (f *follower) settleRest() []Followed {
 
 // isSymptomNow reports whether an incident goes on as a symptom of another problem.
 func (f *follower) isSymptomNow(x report.Incident) bool {
-	return fateOf(x.Problem, f.report) != passed && slices.ContainsFunc(present(f.report), func(p sighting) bool { return intersect(x.Parts, p.Effects) })
+	return slices.ContainsFunc(present(f.report), func(p sighting) bool { return intersect(x.Parts, p.Effects) })
 }
 
 // mayBeHidden reports whether the check of an incident is busy with something that has begun since it was last seen.

@@ -65,43 +65,6 @@ func IsCauseOf(p report.Problem, check checks.ID, target collectors.Target) bool
 	return is(p.Check, p.Target) || slices.ContainsFunc(p.Also, func(a report.Also) bool { return is(a.Check, a.Target) })
 }
 
-// A fate is what a run says of the finding behind an earlier problem that it no longer has.
-type fate int
-
-const (
-	passed   fate = iota // the check passes for that target
-	unlisted             // the check ran, and reports something else or nothing there
-	unseen
-	suppressed
-)
-
-func isUnknown(f report.Finding) bool {
-	return f.Status == checks.Unknown || (f.Suppressed != nil && f.Suppressed.Status == checks.Unknown)
-}
-
-func fateOf(p report.Problem, r *report.Report) fate {
-	hasRun, isIncomplete, own := false, false, []report.Finding(nil)
-	for _, f := range r.Findings {
-		if f.Check != p.Check {
-			continue
-		}
-		hasRun, isIncomplete = true, isIncomplete || isUnknown(f)
-		if f.Target.String() == p.Target.String() {
-			own = append(own, f)
-		}
-	}
-	has := func(is func(report.Finding) bool) bool { return slices.ContainsFunc(own, is) }
-	switch {
-	case has(func(f report.Finding) bool { return f.Suppressed != nil && f.Suppressed.Problem == "" }):
-		return suppressed
-	case has(isUnknown), len(own) == 0 && (!hasRun || isIncomplete):
-		return unseen
-	case len(own) > 0 && !has(func(f report.Finding) bool { return f.Status != checks.OK }):
-		return passed
-	}
-	return unlisted
-}
-
 // Accounts reports whether an episode that a run has found in the past is a trace of an incident, such as a restart that it caused.
 func Accounts(x report.Incident, episode report.Problem) bool {
 	isOwn := func(part identity.Identity) bool {

@@ -53,6 +53,8 @@ type Baseline struct {
 	Symptoms []Finding `json:"symptoms,omitempty"`
 	// Witnesses are the symptoms that were measured, if the cause was only logged.
 	Witnesses []Finding `json:"witnesses,omitempty"`
+	// Basis has the sources that showed it. The journals of older releases have none.
+	Basis report.Basis `json:"basis,omitzero"`
 	// Summary is that of the root finding.
 	Summary string `json:"summary,omitempty"`
 	// Repaired is when the repair ended.
@@ -82,18 +84,16 @@ func BaselineOf(rep *report.Report, p report.Problem) Baseline {
 		Status:    p.Status,
 		Causes:    causesOf(p),
 		Symptoms:  symptomsOf(p),
+		Basis:     rep.BasisOf(p),
 		Witnesses: witnessesOf(rep, p),
 		Namespace: p.Affected.Namespace,
 	}
 	for _, f := range rep.Findings {
-		isCause := slices.ContainsFunc(b.Causes, Finding{f.Check, f.Target}.is)
 		if b.root().is(Finding{f.Check, f.Target}) {
 			b.Summary = f.Summary
 		}
-		if isCause && f.Viewpoint != "" && !slices.Contains(b.Viewpoints, f.Viewpoint) {
-			b.Viewpoints = append(b.Viewpoints, f.Viewpoint)
-		}
 	}
+	b.Viewpoints = b.Basis.Viewpoints()
 	for _, f := range rep.Functions {
 		if p.Impairs(f) {
 			b.Functions = append(b.Functions, f.Name)
@@ -152,12 +152,19 @@ func (b Baseline) Judge(after *report.Report) Outcome {
 			return Outcome{Verdict: CannotTell, Evidence: []string{"the problem was seen on " + node + ", which this run has not reached"}}
 		}
 	}
+	recheck := after.Recheck(b.Basis)
+	if recheck.Fate == report.FateUnread {
+		return Outcome{Verdict: CannotTell, Evidence: []string{"the problem is no longer reported, but " + recheck.Why}}
+	}
 	if work := b.waitingWork(after); work != nil {
 		waiting := report.Finding{Check: work.Check, Target: work.Target, Description: work.Description}
 		return Outcome{Verdict: CannotTell, Evidence: []string{waiting.Headline(), "it is too early to tell whether that is stuck"}}
 	}
 	working, unproven := b.functionEvidence(after)
 	passed, unknown := b.checkEvidence(after)
+	if recheck.IsUnseen() { // only its functions or its symptoms can still show the repair
+		passed = ""
+	}
 	passed = cmp.Or(passed, b.pauseEvidence(after))
 	switch {
 	case unknown != "" && (len(working) == 0 || len(unproven) > 0):

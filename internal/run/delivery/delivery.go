@@ -4,7 +4,7 @@
 // address; lookBack.note then says so. A run that reaches nothing passes the state on. The state's announced field
 // records the episodes that were sent. A new episode is announced again unless its problem was active in both runs.
 //
-// An incident is announced as worse if it becomes critical, or spreads to another node or component. If it only wavers,
+// An incident is announced as worse if it becomes critical, makes work fail, or spreads to another node or component. If it only wavers,
 // that is not repeated within a day. One that began and ended while nothing could be delivered is sent as one episode.
 package delivery
 
@@ -16,10 +16,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/report/publish/runs"
 	"github.com/ktriage/ktriage/internal/run"
@@ -108,6 +111,9 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 	}
 	return d, nil
 }
+
+// Viewpoints returns the nodes on which the open incidents were seen. A run with --ssh must visit them again to end those.
+func (d *Delivery) Viewpoints() []string { return incident.Viewpoints(incident.In(d.before)) }
 
 // Close releases the directory.
 func (d *Delivery) Close() {
@@ -206,6 +212,19 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 	}
 	d.before, d.earlier, d.continued = rep, []stored{{report: rep}}, true
 	return receipt
+}
+
+// DeliverFailure delivers a report without findings for a run that could not start, as when its kubeconfig is gone.
+// It does nothing before the first report of a series, when the user sees the error.
+func (d *Delivery) DeliverFailure(ctx context.Context, cause error) {
+	if d.before == nil || d.before.Tracking == nil {
+		return
+	}
+	rep := report.Unreadable(d.env.Version, d.before.Source, d.env.Now(), nil)
+	rep.Input, rep.LookBack, rep.LastHealthy = nil, d.before.LookBack, d.before.LastHealthy
+	rep.Cluster.Name, rep.Cluster.Server = d.before.Cluster.Name, d.before.Cluster.Server
+	rep.Sources.NoAccess = redact.Output(collectors.AsGap(cause, collectors.NoPath))
+	d.Deliver(ctx, rep)
 }
 
 // putConfigMap writes the ConfigMap. Of two runs at a time the later stays.

@@ -8,12 +8,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/lookback"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/run"
 )
 
@@ -53,9 +56,9 @@ func (d *Delivery) diagnoseInto(ctx context.Context, o *run.Origin, j run.Job, c
 func (d *Delivery) diagnose(ctx context.Context, o *run.Origin, j run.Job, diagnose run.Diagnosis) (*report.Report, error) {
 	live, note := o.Meta == nil, ""
 	if live { // files have no gap, and a capture has its own state
-		access, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, d.env.Now(), 0, collectors.Options{}, cluster.HowReached).Snapshot)
-		j.Previous, note = d.previous(redact.Output(access.Server), d.env.Now())
-		j.Stored, j.Healthy = true, d.lastHealthy(redact.Output(access.Server), d.env.Now())
+		reached, _ := cluster.HowReached.One(collectors.Collect(ctx, o.Source, d.env.Now(), 0, collectors.Options{}, cluster.HowReached).Snapshot)
+		j.Previous, note = d.previous(redact.Output(reached.Server), d.env.Now())
+		j.Stored, j.Healthy = true, d.lastHealthy(redact.Output(reached.Server), d.env.Now())
 		if d.to.bestEffort {
 			d.deferred = note
 		} else if note != "" {
@@ -72,10 +75,30 @@ func (d *Delivery) diagnose(ctx context.Context, o *run.Origin, j run.Job, diagn
 			rep.LookBack = &report.LookBack{Since: rep.StartedAt}
 		}
 		rep.LookBack.Note = cmp.Or(note, rep.LookBack.Note)
+		d.noteMissingKubeconfig(rep)
 	}
 	rep.LacksAcceptances = d.to.ConfigMap != "" && d.held == nil && d.unread != nil
 	d.succeed(ctx, rep, j.Previous)
+	if rep.Status == checks.OK || rep.Status == checks.Warning {
+		for _, x := range incident.Follow(incident.In(d.before), rep) {
+			if x.State == report.IncidentUnseen && x.Recheck.Fate == report.FateUnread {
+				rep.AddUnseen(x.Problem, x.Recheck)
+			}
+		}
+	}
 	return rep, nil
+}
+
+// noteMissingKubeconfig marks a run as blind that made no request for lack of a kubeconfig.
+func (d *Delivery) noteMissingKubeconfig(rep *report.Report) {
+	failure := d.env.Access.Failure()
+	if failure == nil || failure.Kind != access.NoKubeconfig {
+		return
+	}
+	if d.before != nil {
+		rep.Cluster.Name, rep.Cluster.Server = d.before.Cluster.Name, d.before.Cluster.Server
+	}
+	rep.Sources.NoAccess = redact.Output(collectors.AsGap(failure, collectors.NoPath))
 }
 
 // succeed makes rep the latest run. The state that it began with may be nil.

@@ -100,7 +100,7 @@ func (o Options) Each(names []string, do func(i int, name string)) {
 // Run diagnoses the named contexts. A failure in one affects only its own entry.
 func (o Options) Run(c *console.Console, names []string, doctor Doctor) (*Fleet, error) {
 	if o.Dir != "" {
-		if err := os.MkdirAll(o.Dir, 0o755); err != nil {
+		if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 			return nil, fmt.Errorf("--reports: %w", err)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
 )
@@ -19,7 +21,10 @@ func EtcdStatus(ctx context.Context, env *run.Env, src run.Options, hash bool) (
 	defer o.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	facts := slices.Clone(etcdview.StatusFacts)
+	speed := []*checks.Check{etcd.WALFsyncSlow, etcd.BackendCommitSlow, etcd.PeerRTTHigh, etcd.ApplySlow}
+	facts := slices.Concat(etcdview.StatusFacts, checks.Facts(speed))
+	// It only adds a remark to their findings, and is not worth a scrape of every API server.
+	facts = slices.DeleteFunc(facts, func(f collectors.Any) bool { return f == apiserver.StoreDemand })
 	deep := []*checks.Check{etcd.HashDivergence}
 	if hash {
 		facts = slices.Concat(facts, checks.Facts(deep))
@@ -33,6 +38,7 @@ func EtcdStatus(ctx context.Context, env *run.Env, src run.Options, hash bool) (
 	if !doc.Answered() {
 		doc.AddStore(env.Collect(ctx, o, nil, etcdview.StoreFacts...))
 	}
+	doc.Conclude(checks.RunWith(snap, speed, env.Config.Tuning))
 	etcdview.ConnectGaps(env.Connection, doc.Gaps)
 	return doc, nil
 }

@@ -108,7 +108,7 @@ func inOrder(o *run.Origin) []*run.Origin {
 // once writes one look: the last of several recordings, with what was before.
 func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 	w.view.Rows = 0
-	some := false
+	some, status := false, checks.Unknown
 	for i, o := range moments {
 		rep, m := w.Diagnose(ctx, o, run.Job{Checks: w.checks})
 		at := w.Now()
@@ -118,7 +118,7 @@ func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 		}
 		w.board.Saw(at, rep.Vitals)
 		w.show(at, rep)
-		w.view.Now, some = at, len(rep.Vitals) > 0
+		w.view.Now, some, status = at, len(rep.Vitals) > 0, rep.Status
 	}
 	if failure := w.Access.Failure(); failure != nil && !some {
 		return failure
@@ -128,6 +128,9 @@ func (w *watcher) once(ctx context.Context, moments []*run.Origin) error {
 	}
 	if !some {
 		return run.ErrNoMetrics
+	}
+	if status == checks.Critical {
+		return run.ErrCritical
 	}
 	return nil
 }

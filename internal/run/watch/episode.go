@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/diff"
 )
 
 // A diagnosis is one full run.
@@ -130,9 +129,10 @@ type episode struct {
 	initial bool // it was there at the start
 	muted   bool // it is a side effect of another episode, and was not announced
 
-	causes  []key            // of the best and the latest sighting
-	watched []report.Finding // it is over when all of these are
-	onNode  bool             // the node was diagnosed in place of the cluster
+	causes   []key            // of the best and the latest sighting
+	watched  []report.Finding // it is over when all of these are
+	symptoms []report.Reading // that it had then
+	onNode   bool             // the node was diagnosed in place of the cluster
 
 	before, during []byte // captures; nil if there is none
 }
@@ -178,7 +178,7 @@ func (e *episode) saw(s sighting, d *diagnosis) {
 	if !overlap(own, e.best.causes()) { // it explains the episode, and may outlast it
 		own = e.best.causes()
 	}
-	e.live = d.from
+	e.live, e.symptoms = d.from, d.report.BasisOf(s.Problem).Symptoms
 	e.watched, e.onNode = findings(d.report, own), d.report.Cluster.Mode == "node"
 	if !slices.ContainsFunc(e.watched, func(f report.Finding) bool { return !f.Logged }) {
 		// A log may not be read in the next run, and that would look like a repair.
@@ -231,12 +231,10 @@ func (e *episode) lasts(r *report.Report) bool {
 	}
 	// Once the API is back, the node's checks may no longer run.
 	apiBack := e.onNode && r.Cluster.Mode != "node"
-	changes := diff.Compare(&report.Report{Findings: e.watched}, r).Changes
 	return slices.ContainsFunc(e.watched, func(f report.Finding) bool {
-		gone := slices.ContainsFunc(changes, func(c report.Change) bool {
-			return c.Kind == report.Gone && c.Check == f.Check && c.Target.Is(f.Target)
-		})
-		dropped := apiBack && !slices.ContainsFunc(r.Findings, func(g report.Finding) bool { return g.Check == f.Check })
-		return !gone && !dropped && !slices.Contains(resting, key{string(f.Check), f.Target.String()})
+		recheck := r.Recheck(report.Basis{Causes: f.Basis().Causes, Symptoms: e.symptoms})
+		isUnseen := recheck.IsUnseen() && !(apiBack && recheck.Fate == report.FateSkipped)
+		goesOn := isUnseen || recheck.Fate == report.FateSuppressed || r.StatusOf(f.Check, f.Target).Bad()
+		return goesOn && !slices.Contains(resting, key{string(f.Check), f.Target.String()})
 	})
 }

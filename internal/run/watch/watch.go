@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -103,8 +104,17 @@ func (w *watcher) run(ctx context.Context, o *run.Origin, open func(context.Cont
 	if w.tracker.last == nil && ctx.Err() == nil {
 		return fmt.Errorf("--for %s ended before the first diagnosis did", w.opts.For)
 	}
-	w.emit(w.tracker.stop())
-	return w.broken
+	last := w.tracker.stop()
+	w.emit(last)
+	switch {
+	case w.broken != nil:
+		return w.broken
+	case slices.ContainsFunc(last, func(e event) bool { return e.kind == stillOpen && e.best.Status == checks.Critical }):
+		return run.ErrCritical
+	case w.trouble != "":
+		return run.ErrBlind
+	}
+	return nil
 }
 
 // round is a cheap sample or a diagnosis. Each diagnosis gets a new source, as a run of
@@ -185,8 +195,8 @@ func (w *watcher) full(ctx context.Context, o *run.Origin) {
 		w.env.WarnOfAccess(rep)
 		w.env.Note("watching %s; captures are saved in %s", describe(rep), w.opts.Dir)
 	}
-	if run.SawNothing(rep) && len(rep.Problems) == 0 {
-		w.hindered("no check can be evaluated; ktriage doctor says why")
+	if rep.IsBlind() || (run.SawNothing(rep) && len(rep.Problems) == 0) {
+		w.hindered("the cluster cannot be checked; ktriage doctor says why")
 	} else {
 		w.hindered("")
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -106,8 +107,9 @@ func (s *stage) watch(t *testing.T, length time.Duration) (lines []line, short [
 			Source: s, Window: 10 * time.Second, Timeout: time.Minute, Close: func() {}, Cost: func() collectors.Cost { return collectors.Cost{} },
 		}, nil
 	})
-	if err != nil {
-		t.Fatal(err)
+	isOpen := regexp.MustCompile(`"event":"open".*"status":"critical"`).MatchString(s.stdout.String())
+	if isOpen != errors.Is(err, run.ErrCritical) || (!isOpen && err != nil) {
+		t.Fatalf("got %v after:\n%s", err, &s.stdout)
 	}
 	for text := range strings.Lines(s.stdout.String()) {
 		var l line

@@ -1,7 +1,7 @@
 {{- if ne .Values.variant "serve" }}
 {{- $args := list "doctor" "--fail-on=never" }}
 {{- if eq .Values.variant "report" }}
-{{- $args = list "report" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) }}
+{{- $args = list "report" "--fail-on=never" (printf "--to-configmap=%s/%s" .Release.Namespace .Values.report.configMap) }}
 {{- if include "ktriage.kubeSystemRoles" . }}
 {{- $args = append $args "--events" }}
 {{- end }}

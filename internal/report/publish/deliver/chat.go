@@ -43,6 +43,14 @@ func chat(r, before *report.Report, u Update) string {
 			open = slices.DeleteFunc(open, p.Is)
 		}
 	}
+	switch u.Access {
+	case AccessLost:
+		counts = append(counts, "the cluster cannot be checked")
+		items = append(items, "CANNOT CHECK THE CLUSTER: "+quote(r.Sources.NoAccess.Error())+
+			"\nNo new problem is announced until this is repaired.\nNext: "+pasteable(r.WithFlags("ktriage doctor"), "`ktriage doctor`")+", with the credentials of the scheduled run")
+	case AccessRestored:
+		counts = append(counts, "the cluster can be checked again")
+	}
 	for _, n := range news {
 		tell(fmt.Sprintf("%s (%s)", strings.ToUpper(string(n.Kind)), n.Status), n.Problem, about(n.Incident)+phrase.Prefixed("\nID: ", inert(acceptableID(n))))
 	}
@@ -68,7 +76,7 @@ func chat(r, before *report.Report, u Update) string {
 	}
 	count(len(gone), "problem", "ended")
 	count(len(unseen), "problem", "could not be checked")
-	head := fmt.Sprintf("ktriage on %s: %s. Status now: %s.", quote(cmp.Or(r.Cluster.Name, "cluster")), cmp.Or(strings.Join(counts, ", "), "nothing new"), r.Status)
+	head := fmt.Sprintf("ktriage on %s: %s. Status now: %s.", clusterName(r.Cluster), cmp.Or(strings.Join(counts, ", "), "nothing new"), r.Status)
 	const room = len("\n\nand 1000000 more in the report")
 	for i, item := range items {
 		if len(head)+len("\n\n")+len(item) > maxChat-room {
@@ -77,6 +85,23 @@ func chat(r, before *report.Report, u Update) string {
 		head += "\n\n" + item
 	}
 	return head
+}
+
+// clusterName adds the API server's address, because kubeadm calls every cluster "kubernetes".
+func clusterName(c report.Cluster) string {
+	name := quote(cmp.Or(c.Name, "cluster"))
+	if address := strings.TrimPrefix(c.Server, "https://"); address != "" && !strings.Contains(c.Name, address) {
+		name += " at " + quote(address)
+	}
+	return name
+}
+
+// pasteable returns a command in a code span, or the other text if the command cannot be shown unchanged.
+func pasteable(command, otherwise string) string {
+	if len(command) > maxQuoted || inert(command) != command {
+		return otherwise
+	}
+	return "`" + command + "`"
 }
 
 func about(x report.Incident) string {
@@ -109,10 +134,10 @@ func during(periods []report.Period) string {
 // nextCommand names ktriage fix if that has a plan. Otherwise it quotes the first harmless step, or names the check's page:
 // a command that had to be altered could do harm when pasted, and so could a disruptive one without the report's warnings.
 func nextCommand(p report.Problem) string {
-	if len(p.Plans) > 0 && p.State != condition.PhaseEnded {
-		return quote("ktriage fix --problem "+p.ID) + " (shows the repair, and asks before it changes anything)"
-	}
 	page := quote("ktriage explain " + string(p.Check))
+	if fix := pasteable(p.FixCommand, ""); p.FixCommand != "" && fix != "" && p.State != condition.PhaseEnded {
+		return fix + " (shows the repair, and asks before it changes anything)"
+	}
 	steps := slices.Concat(p.Steps(), p.OtherRemedies())
 	i := slices.IndexFunc(steps, func(r report.Remedy) bool {
 		return r.Command != "" && r.Role != checks.Verify && (r.Risk == checks.ReadOnly || r.Risk == checks.Safe)

@@ -153,8 +153,8 @@ func TestClusterTextStaysInItsCodeSpan(t *testing.T) {
 }
 
 func TestAProblemWithAPlanLeadsToFix(t *testing.T) {
-	p := report.Problem{Check: "c", ID: "1c0ffee5", Plans: []report.Plan{{ID: "1c0ffee5-4f2a9c"}}}
-	const want = "`ktriage fix --problem 1c0ffee5` (shows the repair, and asks before it changes anything)"
+	p := report.Problem{Check: "c", ID: "1c0ffee5", FixCommand: "ktriage fix --problem 1c0ffee5 --ssh --context admin@prod --cluster-id=09b1bd"}
+	const want = "`ktriage fix --problem 1c0ffee5 --ssh --context admin@prod --cluster-id=09b1bd` (shows the repair, and asks before it changes anything)"
 	if got := nextCommand(p); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -56,30 +56,42 @@ func Events(u Update, now time.Time) []*corev1.Event {
 		items = append(items, item{x.Problem, endedReason, "ended (was " + x.Worst.String() + ")", concerns(x)})
 	}
 	var out []*corev1.Event
-	for _, n := range items[:min(len(items), MaxEvents)] {
+	switch u.Access {
+	case AccessLost:
+		out = append(out, event("ControlPlaneUnchecked", corev1.EventTypeWarning, "ktriage cannot list any object, so it cannot check the cluster", now))
+	case AccessRestored:
+		out = append(out, event("ControlPlaneChecked", corev1.EventTypeNormal, "ktriage can check the cluster again", now))
+	}
+	room := MaxEvents - len(out)
+	for _, n := range items[:min(len(items), room)] {
 		message, tail := fmt.Sprintf("%s: %s", n.state, n.Statement()), ""
 		if k := len(n.Symptoms); k > 0 {
 			tail += fmt.Sprintf(" (explains %s)", checks.Count(k, "other finding"))
 		}
 		tail += n.note
-		if rest := len(items) - MaxEvents; rest > 0 && len(out) == MaxEvents-1 {
+		if rest := len(items) - room; rest > 0 && len(out) == MaxEvents-1 {
 			tail += fmt.Sprintf("; %s more that have changed have no Event", checks.Count(rest, "problem"))
 		}
 		tail += "; rule: ktriage explain " + cut(term.Clean(string(n.Check)), 80)
 		message = cut(term.Clean(message), maxMessage-len(tail)) + tail
-		t, kind := metav1.NewTime(now), corev1.EventTypeWarning
+		kind := corev1.EventTypeWarning
 		if n.reason == endedReason {
 			kind = corev1.EventTypeNormal
 		}
-		out = append(out, &corev1.Event{
-			TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
-			ObjectMeta:     metav1.ObjectMeta{GenerateName: "ktriage-", Namespace: Namespace},
-			InvolvedObject: corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Namespace: Namespace, Name: Namespace},
-			Reason:         n.reason, Message: message, Type: kind, FirstTimestamp: t, LastTimestamp: t, Count: 1,
-			Source: corev1.EventSource{Component: "ktriage"},
-		})
+		out = append(out, event(n.reason, kind, message, now))
 	}
 	return out
+}
+
+func event(reason, kind, message string, now time.Time) *corev1.Event {
+	t := metav1.NewTime(now)
+	return &corev1.Event{
+		TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
+		ObjectMeta:     metav1.ObjectMeta{GenerateName: "ktriage-", Namespace: Namespace},
+		InvolvedObject: corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Namespace: Namespace, Name: Namespace},
+		Reason:         reason, Message: message, Type: kind, FirstTimestamp: t, LastTimestamp: t, Count: 1,
+		Source: corev1.EventSource{Component: "ktriage"},
+	}
 }
 
 func concerns(x report.Incident) string {

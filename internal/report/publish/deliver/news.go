@@ -35,7 +35,18 @@ type Update struct {
 	Episodes []diff.Episode
 	// Gone and Unseen are the incidents that have ended, and those that can no longer be checked.
 	Gone, Unseen []report.Incident
+	// Access is set if the cluster can no longer be checked, or can be again.
+	Access Access
 }
+
+// Access is a change in whether the runs can check the cluster.
+type Access string
+
+// The changes.
+const (
+	AccessLost     Access = "lost"
+	AccessRestored Access = "restored"
+)
 
 // News is a problem that is new or worse.
 type News struct {
@@ -57,7 +68,9 @@ func Track(r, before *report.Report, receivers ...report.Receiver) Update {
 		x.Owed = maps.Clone(x.Owed)
 		maps.DeleteFunc(x.Owed, func(to report.Receiver, _ report.Notice) bool { return !slices.Contains(receivers, to) })
 		owe(&x.Incident, report.Notice(x.Change), everyone)
-		x.Problem = x.Problem.Brief()
+		if x.Problem = x.Problem.Brief(); x.State == report.IncidentEnded {
+			x.Basis = report.Basis{}
+		}
 		all = append(all, x.Incident)
 	}
 	for _, e := range diff.Episodes(before, r) {
@@ -70,6 +83,12 @@ func Track(r, before *report.Report, receivers ...report.Receiver) Update {
 		all = append(all, x)
 	}
 	r.Announced, r.Tracking = diff.Announced(before, r), &report.Tracking{Receivers: receivers, Incidents: all}
+	r.Tracking.Blind = r.IsBlind()
+	if before != nil && before.Tracking != nil {
+		r.Tracking.ToldBlind = slices.Clone(before.Tracking.ToldBlind)
+		// An outage is announced as a problem, and does not show that the credentials work again.
+		r.Tracking.Blind = r.IsBlind() || (before.Tracking.Blind && r.Sources.NoAccess != nil)
+	}
 	update := Owed(r, before, thisRun)
 	Settle(r, thisRun)
 	return update
@@ -125,6 +144,12 @@ func Owed(r, before *report.Report, to report.Receiver) (u Update) {
 		}
 	}
 	u.News = onePerProblem(u.News, r)
+	switch wasTold := slices.Contains(r.Tracking.ToldBlind, to); {
+	case r.Tracking.Blind && !wasTold:
+		u.Access = AccessLost
+	case !r.Tracking.Blind && wasTold:
+		u.Access = AccessRestored
+	}
 	return u
 }
 
@@ -157,13 +182,17 @@ func wasUnknown(r *report.Report, p report.Problem) bool {
 
 // Settle records that a receiver has got all that it was owed, and forgets the incidents that no longer matter.
 func Settle(r *report.Report, to report.Receiver) {
+	r.Tracking.ToldBlind = slices.DeleteFunc(r.Tracking.ToldBlind, func(told report.Receiver) bool { return told == to })
+	if r.Tracking.Blind && to != thisRun {
+		r.Tracking.ToldBlind = append(r.Tracking.ToldBlind, to)
+	}
 	all := r.Tracking.Incidents
 	for _, x := range all {
 		delete(x.Owed, to)
 	}
 	all = slices.DeleteFunc(all, func(x report.Incident) bool {
 		age, isDone := r.StartedAt.Sub(x.Until), x.State == report.IncidentEnded && len(x.Owed) == 0
-		return age > patience || (isDone && (age > traces || len(x.Parts) == 0))
+		return (age > patience && !r.Tracking.Blind) || (isDone && (age > traces || len(x.Parts) == 0))
 	})
 	for excess := len(all) - maxIncidents; excess > 0; excess-- {
 		i := slices.IndexFunc(all, func(x report.Incident) bool { return x.State == report.IncidentEnded && len(x.Owed) == 0 })

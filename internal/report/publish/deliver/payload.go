@@ -37,6 +37,10 @@ type Payload struct {
 	// Episodes are the problems that came and went since the run before, or
 	// recurred, with the periods that no earlier run reported.
 	Episodes []PayloadProblem `json:"episodes"`
+	// Access is "lost" once when the cluster can no longer be checked, and "restored" once when it can again.
+	Access Access `json:"access,omitempty"`
+	// Server is the address of the API server, as several clusters can have one name.
+	Server string `json:"server,omitempty"`
 	// Left says how many problems are not listed, for the sake of size.
 	Left int `json:"left,omitempty"`
 }
@@ -58,8 +62,10 @@ type PayloadProblem struct {
 	New      report.ChangeKind `json:"new,omitempty"`
 	Symptoms int               `json:"symptoms"` // verdicts that it explains
 	// Next is the first command that the report names for it.
-	Next    string          `json:"next,omitempty"`
-	Periods []report.Period `json:"periods,omitempty"` // in Episodes only
+	Next string `json:"next,omitempty"`
+	// FixCommand applies its repair, if ktriage has one.
+	FixCommand string          `json:"fixCommand,omitempty"`
+	Periods    []report.Period `json:"periods,omitempty"` // in Episodes only
 }
 
 // maxListed is how many problems a payload lists: it is for a message to people.
@@ -70,6 +76,7 @@ func ForWebhook(r, before *report.Report, u Update) Payload {
 	p := Payload{
 		SchemaVersion: PayloadVersion, Kind: "ktriage.report", Parse: "none", Tool: r.Tool, Cluster: r.Cluster.Name, StartedAt: r.StartedAt, Status: r.Status, Totals: r.Totals,
 		Problems: []PayloadProblem{}, Gone: listedIncidents(u.Gone), Unseen: listedIncidents(u.Unseen), Episodes: []PayloadProblem{}, Compared: before != nil,
+		Access: u.Access, Server: r.Cluster.Server,
 	}
 	problems := slices.Clone(r.Problems)
 	for _, n := range u.News {
@@ -96,6 +103,7 @@ func listed(x report.Problem) PayloadProblem {
 
 func listedPresent(x report.Problem, incidents []report.Incident, news []News) PayloadProblem {
 	o := listed(x)
+	o.FixCommand = x.FixCommand
 	isOwn := func(y report.Incident) bool { return y.State == report.IncidentOpen && y.Problem.Is(x) }
 	if i := slices.IndexFunc(news, func(n News) bool { return n.Is(x) }); i >= 0 {
 		o.New, o.Incident, o.About = news[i].Kind, news[i].Incident.ID, scope(news[i].Incident)
@@ -121,7 +129,7 @@ func listedIncidents(all []report.Incident) []PayloadProblem {
 // Changed reports whether there is something in a payload that the run before
 // did not tell.
 func (p Payload) Changed() bool {
-	if !p.Compared || len(p.Gone)+len(p.Unseen)+len(p.Episodes)+p.Left > 0 {
+	if !p.Compared || p.Access != "" || len(p.Gone)+len(p.Unseen)+len(p.Episodes)+p.Left > 0 {
 		return true
 	}
 	for _, x := range p.Problems {

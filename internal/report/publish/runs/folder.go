@@ -25,6 +25,7 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
+	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/render/html"
 	"github.com/ktriage/ktriage/internal/report/render/prometheus"
@@ -54,9 +55,13 @@ type Folder struct {
 	path string
 }
 
-// Open opens a folder of runs, and makes it if it is not there.
+// Open opens a folder of runs, and makes it if it is not there. Others may list a new folder, because a textfile
+// collector must find latest.prom in it. The other files are private.
 func Open(dir string) (*Folder, error) {
-	if err := os.MkdirAll(filepath.Join(dir, sub), 0o755); err != nil {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
 		return nil, err
 	}
 	root, err := os.OpenRoot(dir)
@@ -193,7 +198,7 @@ func (f *Folder) reserve(at time.Time) (name string, release func(), err error) 
 			name = fmt.Sprintf("%s-%d", base, n)
 		}
 		mark := path.Join(sub, unfinished+name)
-		file, err := f.root.OpenFile(mark, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+		file, err := f.root.OpenFile(mark, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 		if errors.Is(err, fs.ErrExist) {
 			continue
 		}
@@ -224,6 +229,21 @@ func (f *Folder) past() ([]html.Past, error) {
 	return out, nil
 }
 
+// modeOf returns the mode of a new file. It follows the files that are there, so that a web server can go on reading a shared folder.
+func (f *Folder) modeOf(name string) fs.FileMode {
+	like, mode := "latest.json", fs.FileMode(0o600)
+	switch {
+	case name == "latest.prom":
+		like, mode = name, 0o644
+	case path.Ext(name) == ".html":
+		like = "index.html"
+	}
+	if info, err := f.root.Stat(like); err == nil {
+		return info.Mode().Perm()
+	}
+	return mode
+}
+
 // write writes a file whole, or leaves what was there.
 func (f *Folder) write(name string, body func(io.Writer) error) error {
 	var b bytes.Buffer
@@ -236,7 +256,7 @@ func (f *Folder) write(name string, body func(io.Writer) error) error {
 	for n := os.Getpid(); ; n++ {
 		var err error
 		temp = fmt.Sprintf("%s%s%s-%d", dir, unfinished, base, n)
-		if file, err = f.root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644); err == nil {
+		if file, err = f.root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, f.modeOf(name)); err == nil {
 			break
 		} else if !errors.Is(err, fs.ErrExist) {
 			return err
@@ -346,7 +366,7 @@ func (f *Folder) stand(names []string) error {
 			if before != nil {
 				run.Changes = diff.Compare(before, r)
 			}
-			open = follow(open, r)
+			open = incident.Open(incident.Follow(open, r))
 			run.Problems, run.Episodes, run.Marks = troubles(r, told, open), diff.Episodes(before, r), html.Marks(r)
 			before, latest = r, name
 		}

@@ -255,3 +255,27 @@ func TestTheOrderOfRuns(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestReportsArePrivate(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "reports")
+	isShared := func(name string) bool {
+		info, err := os.Stat(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return info.Mode().Perm()&0o044 != 0
+	}
+	add(t, open(t, dir), run(0), 10)
+	for _, name := range append(files(t, dir), ".", sub) {
+		if got, want := isShared(name), name == "latest.prom" || name == "."; got != want {
+			t.Errorf("others can read %s: got %t, want %t", name, got, want)
+		}
+	}
+	if err := errors.Join(os.Chmod(filepath.Join(dir, "index.html"), 0o644), os.Chmod(filepath.Join(dir, sub), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	add(t, open(t, dir), run(1), 10)
+	if !isShared("index.html") || !isShared("latest.html") || !isShared(sub) || isShared("latest.json") {
+		t.Error("a directory whose pages were shared has not kept its modes")
+	}
+}

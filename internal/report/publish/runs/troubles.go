@@ -5,19 +5,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/report/render/html"
 )
-
-// follow returns the incidents that have not ended after a run.
-func follow(open []report.Incident, r *report.Report) (next []report.Incident) {
-	for _, x := range incident.Follow(open, r) {
-		if x.State != report.IncidentEnded {
-			next = append(next, x.Incident)
-		}
-	}
-	return next
-}
 
 // troubles returns the problems of a run, each with the start of its incident.
 func troubles(r *report.Report, before []html.Run, open []report.Incident) (all []html.Trouble) {

@@ -45,7 +45,7 @@ func showChanges(s *layout.Screen, c *report.Changes, verbose bool) {
 	hasHidden := false
 	for i, x := range c.Changes {
 		// Checks gain and lose their data by the dozen, which is no problem by itself.
-		if isMinor := x.Of > 0 || x.Kind == report.Seen || x.Kind == report.Unseen; isMinor && !verbose {
+		if isMinor := x.Of > 0 || x.Kind == report.Seen || (x.Kind == report.Unseen && x.Problem == ""); isMinor && !verbose {
 			hasHidden = true
 			continue
 		}

@@ -18,17 +18,19 @@ const SchemaVersion = "1"
 
 // A Status is all members in one document.
 type Status struct {
-	SchemaVersion string    `json:"schemaVersion"`
-	Source        string    `json:"source"`
-	At            time.Time `json:"at"`
-	Listed        bool      `json:"listed"` // the members are those of etcd's own list, not only its pods
-	Leader        string    `json:"leader,omitempty"`
-	Members       []Member  `json:"members"`
-	Alarms        *[]Alarm  `json:"alarms"` // null if not known
-	Votes         string    `json:"votes,omitempty"`
-	Hash          *Hash     `json:"hash,omitempty"` // with --hash only
-	Store         []Store   `json:"store,omitempty"`
-	Gaps          []Gap     `json:"gaps"`
+	SchemaVersion string        `json:"schemaVersion"`
+	Source        string        `json:"source"`
+	At            time.Time     `json:"at"`
+	Status        checks.Status `json:"status"`
+	Summary       string        `json:"summary"` // the headline
+	Listed        bool          `json:"listed"`  // the members are those of etcd's own list, not only its pods
+	Leader        string        `json:"leader,omitempty"`
+	Members       []Member      `json:"members"`
+	Alarms        *[]Alarm      `json:"alarms"` // null if not known
+	Votes         string        `json:"votes,omitempty"`
+	Hash          *Hash         `json:"hash,omitempty"` // with --hash only
+	Store         []Store       `json:"store,omitempty"`
+	Gaps          []Gap         `json:"gaps"`
 
 	SplitBrain string `json:"splitBrain,omitempty"` // set if the endpoints belong to different clusters
 

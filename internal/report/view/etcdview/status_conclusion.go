@@ -5,9 +5,20 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
-// conclusion returns the worst that the members report. It says nothing about their speed.
+// Conclude sets the status from what the members report, and from the findings about their speed.
+func (d *Status) Conclude(speed []checks.Finding) {
+	d.Status, d.Summary = d.conclusion()
+	for _, f := range speed {
+		if f.Status.Bad() && f.Status.Severity() > d.Status.Severity() {
+			d.Status, d.Summary = f.Status, "etcd"+phrase.Prefixed(" on ", f.Target.Name)+": "+f.Summary
+		}
+	}
+}
+
+// conclusion returns the worst that the members report.
 func (d *Status) conclusion() (checks.Status, string) {
 	var (
 		different  = d.namesOf(func(m Member) bool { return m.differs })

@@ -15,8 +15,7 @@ import (
 
 // Draw adds the document to a screen, with a column for each member or, if wide, a line.
 func (d *Status) Draw(s *layout.Screen, wide bool) {
-	status, conclusion := d.conclusion()
-	part.Headline(s, status, layout.Capitalize(conclusion))
+	part.Headline(s, d.Status, layout.Capitalize(d.Summary))
 	s.Gap()
 	if d.Answered() {
 		s.Row("Quorum", layout.Sentence(d.Votes))

@@ -101,6 +101,7 @@ func TestStatus(t *testing.T) {
 			fs = checks.Run(s, hash)
 		}
 		d := NewStatus(s, "live", deep, fs)
+		d.Conclude(nil)
 		if !d.Answered() {
 			d.AddStore(collect(src, StoreFacts...))
 		}
