@@ -142,13 +142,10 @@ func (p *pass) addedMounts(i instance) (dirs []string) {
 	return dirs
 }
 
-// caDirectories are mounted where the host has them. Until 1.30, so was all of /etc/pki (cmd/kubeadm/app/phases/controlplane/volumes.go).
-var caDirectories = []string{"/etc/pki/ca-trust", "/etc/pki/tls/certs", "/etc/ca-certificates", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates"}
-
 // lacksMount reports whether the pod that kubeadm will write has no mount for a path.
 func (p *pass) lacksMount(program lifecycle.Program, name string) bool {
 	pod, ok := kubeadm.Expected(string(program), p.From, p.Stored.Config, kubeadm.Node{})
-	mounts := slices.AppendSeq(slices.Clone(caDirectories), maps.Keys(pod.Mounts))
+	mounts := slices.AppendSeq(slices.Clone(kubeadm.CADirectories), maps.Keys(pod.Mounts))
 	if p.to <= 30 {
 		mounts = append(mounts, "/etc/pki")
 	}

@@ -18,6 +18,18 @@
 // rollback puts them back. The exception is a copy of etcd's manifest that would start a new cluster, because it has
 // --force-new-cluster or its data directory has no WAL.
 //
+// # kubeadm's ConfigMaps
+//
+// An edit that is kept is also made in kubeadm-config or kubelet-config (package kubeadmconfig), if all of this holds:
+//
+//   - The preview has said so, and the program has run with the edit.
+//   - The ConfigMap would have generated the previous flags or fields, so that the edit depends on nothing that it lacks.
+//   - The mirror pod of every other control-plane node has the new values, or the /configz of every other kubelet.
+//   - The node has admin.conf, which leads to the same ConfigMap as the kubelet's kubeconfig.
+//   - Remediation is not halted by then, and no other run has the lock.
+//
+// Otherwise the change of the ConfigMap is printed. An undo takes a stored edit out again.
+//
 // # Services
 //
 // A flag, directive or variable is changed in the last file that has it: the unit file, a drop-in or an environment

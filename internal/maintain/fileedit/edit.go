@@ -53,11 +53,16 @@ type Edit struct {
 	hasServed bool            // a reader was healthy with the new content
 	session   exercise.Session
 	working   []string // what the last verification saw work
+	storage   configStorage
 }
 
 // Run makes the edit as a transaction.
 func (e *Edit) Run(ctx context.Context, runner txn.Runner) error {
-	return e.kind.conclude(ctx, runner, runner.Run(ctx, e.Entry, e))
+	err := e.kind.conclude(ctx, runner, runner.Run(ctx, e.Entry, e))
+	if err == nil && !runner.DryRun {
+		e.store(ctx, runner)
+	}
+	return err
 }
 
 // State implements txn.Target.
@@ -106,7 +111,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	}
 	r := e.kind.review(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
-	p.Notes = slices.Concat(p.Notes, r.notes, e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
+	p.Notes = slices.Concat(p.Notes, r.notes, e.announceStorage(ctx, d), e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
 }
 
@@ -119,6 +124,9 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	}
 	if state == txn.Changed || (d == txn.Forward && state != txn.Before) {
 		return txn.ErrChanged
+	}
+	if d == txn.Back && e.storage.isStored {
+		e.followUndo(ctx, d) // first, because the write may stop the API server
 	}
 	e.stale = e.kind.outdated(v, d, state)
 	for _, it := range e.Entry.Items {
@@ -148,7 +156,11 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		ctx, cancel = context.WithTimeout(ctx, maxKubeletOutage)
 		defer cancel()
 	}
-	return e.kind.verify(ctx, d)
+	err := e.kind.verify(ctx, d)
+	if d == txn.Forward && e.storage.isStored { // an undo has failed, and the edit is back
+		e.followUndo(ctx, d)
+	}
+	return err
 }
 
 // Hold implements txn.Holder.

@@ -127,7 +127,8 @@ func (r *rig) fix(command string) error {
 	if err != nil {
 		return err
 	}
-	return r.runner.Run(r.t.Context(), e.Entry, e)
+	defer func() { r.out.WriteString(e.Reminder()) }()
+	return e.Run(r.t.Context(), r.runner)
 }
 
 func (r *rig) last() *journal.Entry {

@@ -52,6 +52,8 @@ type scope interface {
 	preview(d txn.Direction) txn.Preview
 	// reminder says what the operator must still do after the edit, or returns "".
 	reminder() string
+	// kubeadmSource returns nil unless kubeadm upgrade writes the edited file again.
+	kubeadmSource(ctx context.Context) *kubeadmSource
 }
 
 // A guard decides whether a write is safe.
@@ -150,7 +152,9 @@ func (b baseEdit) preview(d txn.Direction) txn.Preview {
 	return p
 }
 
-func (baseEdit) reminder() string { return "" }
+func (b baseEdit) reminder() string { return b.storage.outcome }
+
+func (baseEdit) kubeadmSource(context.Context) *kubeadmSource { return nil }
 
 func (b baseEdit) review(ctx context.Context, d txn.Direction) review {
 	return b.reviewRestarts(ctx, d)

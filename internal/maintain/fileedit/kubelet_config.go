@@ -57,11 +57,6 @@ func (k *kubeletConfigEdit) kubeletSetup() kubeletSetup {
 	return kubeletSetup{node: k.node, editedConfig: k.settings}
 }
 
-func (k *kubeletConfigEdit) reminder() string {
-	return "kubeadm upgrade overwrites this edit, " +
-		"unless the ConfigMap kube-system/kubelet-config or a kubeadm patch has it too"
-}
-
 func (k *kubeletConfigEdit) hazards(d txn.Direction) (h hazards) {
 	if d == txn.Forward && len(k.settings(txn.Back)) == 0 {
 		h.lacksLastRun = true

@@ -183,16 +183,6 @@ func (m *manifestEdit) compareCopy(it journal.Item) string {
 	return "it differs, and this is not applied:\n" + strings.TrimSuffix(differences, "\n")
 }
 
-func (m *manifestEdit) reminder() string {
-	old := m.pod(txn.Back)
-	changed := m.pod(txn.Forward)
-	if changed.Role() == "" || old == nil || same(old, changed) {
-		return ""
-	}
-	return "kubeadm upgrade overwrites this edit, " +
-		"unless the ClusterConfiguration (ConfigMap kube-system/kubeadm-config) or a kubeadm patch has it too"
-}
-
 // outdated returns the pod's sandbox if the write changes the pod. The kubelet may not have seen the content that is
 // taken back, and then keeps the sandbox from before the edit.
 func (m *manifestEdit) outdated(v view, d txn.Direction, state txn.State) map[string]bool {

@@ -21,6 +21,7 @@ type record struct {
 	Healthy    []string              `json:"healthy"`
 	Sandbox    string                `json:"sandbox,omitempty"`
 	Worked     []exercise.Name       `json:"worked,omitempty"`
+	IsStored   bool                  `json:"stored,omitempty"`
 
 	Copy     string   `json:"copy,omitempty"`
 	Flag     string   `json:"flag,omitempty"`
@@ -44,6 +45,7 @@ func (e *Edit) saveRecord() (err error) {
 		AllowSmall: e.allowSmall,
 		Healthy:    e.healthy,
 		Worked:     e.worked,
+		IsStored:   e.storage.isStored,
 	}
 	e.kind.save(&r)
 	e.Entry.Data, err = json.Marshal(r)
@@ -69,6 +71,7 @@ func (n *Node) Open(entry *journal.Entry) (*Edit, error) {
 	e.allowSmall = r.AllowSmall || n.AllowSmall
 	e.healthy = r.Healthy
 	e.worked = r.Worked
+	e.storage.isStored = r.IsStored
 	for _, it := range entry.Items {
 		if e.after[it.Name], err = n.read(it.Name); err != nil {
 			return nil, err

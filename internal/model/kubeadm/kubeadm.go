@@ -32,6 +32,9 @@ const (
 	kubelet           = "kubelet"
 )
 
+// CADirectories are mounted where the host has them. Until 1.30, so was all of /etc/pki (cmd/kubeadm/app/phases/controlplane/volumes.go).
+var CADirectories = []string{"/etc/pki/ca-trust", "/etc/pki/tls/certs", "/etc/ca-certificates", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates"}
+
 // A Node is a control-plane node. Name and Address, which is the advertise address, are empty if unknown.
 type Node struct {
 	Name, Address string

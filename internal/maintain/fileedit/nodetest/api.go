@@ -32,6 +32,20 @@ func (n *Node) AlterPod(alter func(*corev1.Pod)) {
 	n.alterPod = alter
 }
 
+// SetObject makes the API server answer a path with some JSON, which a PUT replaces. A path below /right is another cluster's.
+func (n *Node) SetObject(path, object string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.objects[path] = object
+}
+
+// Object returns what a path of SetObject has now.
+func (n *Node) Object(path string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.objects[path]
+}
+
 // Stored counts the objects that were created and not deleted.
 func (n *Node) Stored() int {
 	n.mu.Lock()
@@ -72,6 +86,11 @@ func (n *Node) serveAPI(w http.ResponseWriter, r *http.Request) {
 		refuse(http.StatusInternalServerError, "wrong server")
 	case mode == "RBAC" && !isAdmin && url == "/api/v1/nodes/cp-1":
 		refuse(http.StatusForbidden, `nodes "cp-1" is forbidden`)
+	case n.objects[r.URL.Path] != "":
+		if r.Method == http.MethodPut {
+			n.objects[r.URL.Path] = string(body)
+		}
+		fmt.Fprint(w, n.objects[r.URL.Path])
 	case resource == "subjectaccessreviews":
 		fmt.Fprintf(w, `{"status":{"allowed":%t}}`, mode == "AlwaysAllow")
 	case resource == "tokenreviews":

@@ -40,6 +40,7 @@ type Node struct {
 	pods     map[string]*pod
 	members  []bool                       // the health of the other etcd members
 	stored   map[string][]json.RawMessage // by the path of their collection
+	objects  map[string]string            // of SetObject, by path
 	leader   string
 	alarm    bool
 	isStuck  bool
@@ -57,7 +58,7 @@ func (p *pod) has(flag string) bool { return slices.Contains(p.Args(), flag) }
 
 // Start writes a node's files below root, with a healthy pod for each name, and serves it.
 func Start(root string, names ...string) (*Node, error) {
-	n := &Node{Root: root, pods: map[string]*pod{}, stored: map[string][]json.RawMessage{}, leader: "cp-1"}
+	n := &Node{Root: root, pods: map[string]*pod{}, objects: map[string]string{}, stored: map[string][]json.RawMessage{}, leader: "cp-1"}
 	if err := n.Write("/run/containerd/config", ""); err != nil {
 		return nil, err
 	}
