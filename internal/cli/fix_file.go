@@ -33,7 +33,8 @@ func (a *app) fixManifest() *cobra.Command {
 		Short: "Edit a static pod manifest, verify, and restore it on failure",
 		Long: `Show the diff of a static pod manifest, ask, and replace the file. Flags, image,
 limits and mounts are those of the component's own container. Copies that
-define the same pod are moved out of the directory.
+define the same pod are moved out of the directory. Once all nodes have the
+edit, kubeadm-config gets it too, so that kubeadm upgrade keeps it.
 ` + fileEditHelp,
 		Example: `  ktriage fix manifest kube-apiserver --set-flag max-requests-inflight=800
   ktriage fix manifest kube-scheduler --remove-flag port --ssh=cp-1,cp-2
@@ -61,7 +62,8 @@ func (a *app) fixKubeletConfig() *cobra.Command {
 		Use:   "kubelet-config",
 		Short: "Edit the kubelet's configuration, verify, and restore it on failure",
 		Long: `Show the diff of the KubeletConfiguration, ask, replace the file and restart the
-kubelet.
+kubelet. Once all nodes have the edit, the ConfigMap kubelet-config gets it too,
+so that kubeadm upgrade keeps it.
 ` + fileEditHelp,
 		Example:           `  ktriage fix kubelet-config --set staticPodPath=/etc/kubernetes/manifests`,
 		ValidArgsFunction: cobra.NoFileCompletions,
