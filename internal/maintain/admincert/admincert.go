@@ -6,6 +6,7 @@ package admincert
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -77,9 +78,15 @@ func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	for _, intermediate := range old.Certificate[1:] {
+		certificate = append(certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: intermediate})...)
+	}
 	renewed, err := tls.X509KeyPair(certificate, r.User.ClientKeyData)
 	if err != nil {
 		return nil, fmt.Errorf("read the new certificate: %w", err)
+	}
+	if end := renewed.Leaf.NotAfter; time.Now().After(end) {
+		return nil, fmt.Errorf("the new certificate would have expired on %s; correct the clock of the node, or of this machine", end.Format(time.DateOnly))
 	}
 	if renewed.Leaf.NotAfter.Sub(old.Leaf.NotAfter) < day {
 		return nil, fmt.Errorf("the certificate in %s would gain less than a day: %w", file, txn.ErrNoChange)
@@ -101,6 +108,9 @@ func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
 // A copy exists until the write is complete.
 func (r *Renewal) Do(context.Context) (string, error) {
 	file := r.User.LocationOfOrigin
+	if present, err := os.ReadFile(file); err != nil || !bytes.Equal(present, r.before) {
+		return "", cmp.Or(err, fmt.Errorf("%s: %w", file, txn.ErrChanged))
+	}
 	target, err := os.OpenFile(file, os.O_WRONLY, 0)
 	if err != nil {
 		return "", err

@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 )
 
@@ -65,5 +66,49 @@ func TestRenewal(t *testing.T) {
 				t.Errorf("got the files %v, and:\n%s", files, after)
 			}
 		})
+	}
+}
+
+// renewalOf returns the renewal of a certificate that has expired long ago, and is followed by its CA's.
+func renewalOf(t *testing.T, nodeTime time.Time) (r *Renewal, file string) {
+	dir := t.TempDir()
+	ca := pkitest.NewCA("kubernetes", time.Now().AddDate(-5, 0, 0))
+	client := ca.Issue(pkitest.Leaf{Name: adminUser, Through: time.Now().AddDate(-3, 0, 0)})
+	client.Cert += ca.Cert
+	for name, text := range map[string]string{"ca.crt": ca.Cert, "ca.key": ca.Key, "config": pkitest.Kubeconfig("https://cp-1:6443", ca, client)} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	file = filepath.Join(dir, "config")
+	return &Renewal{User: userIn(file), Sign: func(_ context.Context, der []byte) ([]byte, error) { return Sign(dir, der, nodeTime) }}, file
+}
+
+func TestARenewalKeepsTheChain(t *testing.T) {
+	r, file := renewalOf(t, time.Now())
+	_, errPreview := r.Preview(t.Context())
+	_, errDo := r.Do(t.Context())
+	pair, err := tls.X509KeyPair(userIn(file).ClientCertificateData, r.User.ClientKeyData)
+	if err := errors.Join(errPreview, errDo, err); err != nil || len(pair.Certificate) != 2 {
+		t.Errorf("got %d certificates and %v, want 2", len(pair.Certificate), err)
+	}
+}
+
+func TestANodeWhoseClockIsBehindRenewsNothing(t *testing.T) {
+	r, _ := renewalOf(t, time.Now().AddDate(-2, 0, 0))
+	if _, err := r.Preview(t.Context()); err == nil || !strings.Contains(err.Error(), "correct the clock") {
+		t.Errorf("got %v, want a refusal that names the clock", err)
+	}
+}
+
+func TestAKubeconfigThatHasChangedStays(t *testing.T) {
+	r, file := renewalOf(t, time.Now())
+	_, err := r.Preview(t.Context())
+	if err := errors.Join(err, os.WriteFile(file, []byte("later"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	_, err = r.Do(t.Context())
+	if got, _ := os.ReadFile(file); !errors.Is(err, txn.ErrChanged) || string(got) != "later" {
+		t.Errorf("got %v and\n%s", err, got)
 	}
 }
