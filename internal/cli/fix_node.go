@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"net/netip"
 
 	"github.com/spf13/cobra"
 
@@ -42,7 +43,8 @@ Run it as root on the node, or add --ssh to go through nodes one at a time.
 				return a.editOnNodes(cmd, &f, request)
 			}
 			sandboxes := func(ctx context.Context) ([]string, error) { return a.editedNode(&f).SandboxIDs(ctx) }
-			return a.performOnNodes(cmd, &f, request, &ipam.Release{Dir: f.changes[0].Name, Sandboxes: sandboxes, InUse: ipam.AddressesInUse})
+			inUse := func() ([]netip.Addr, error) { return ipam.AddressesInUse(a.editedNode(&f).RuntimeSocket()) }
+			return a.performOnNodes(cmd, &f, request, &ipam.Release{Dir: f.changes[0].Name, Sandboxes: sandboxes, InUse: inUse})
 		},
 	}
 	f.addChanges(cmd.Flags(), edit.RemoveLeftover, edit.ReleaseLeaked)

@@ -195,6 +195,9 @@ func (n *Node) sandboxes(ctx context.Context) (all []cri.Sandbox, err error) {
 	return all, err
 }
 
+// RuntimeSocket returns the path of the container runtime's socket, or "".
+func (n *Node) RuntimeSocket() string { return n.socket }
+
 // SandboxIDs returns the IDs of all sandboxes that the node's container runtime knows.
 func (n *Node) SandboxIDs(ctx context.Context) (ids []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)

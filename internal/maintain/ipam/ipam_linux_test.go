@@ -3,10 +3,14 @@ package ipam
 import (
 	"context"
 	"errors"
+	"net"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -79,5 +83,35 @@ func TestAReleaseWaitsForThePluginsLock(t *testing.T) {
 	cancel()
 	if _, err := r.Do(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want it to wait until the context ends", err)
+	}
+}
+
+// The test starts itself again in a PID namespace, as a container would run it.
+func TestAContainerCannotTellWhichAddressesAreInUse(t *testing.T) {
+	const variable = "KTRIAGE_TEST_RUNTIME_SOCKET"
+	if socket := os.Getenv(variable); socket != "" {
+		if _, err := AddressesInUse(socket); err == nil || !strings.Contains(err.Error(), "cannot see") {
+			t.Errorf("got %v, want a refusal", err)
+		}
+		return
+	}
+	t.Chdir(t.TempDir()) // its whole path is too long for a socket
+	l, err := net.Listen("unix", "runtime.sock")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := checkSeesRuntime("runtime.sock"); err != nil {
+		t.Errorf("on the node: %v", err)
+	}
+	inside := exec.Command("/proc/self/exe", "-test.run=^"+t.Name()+"$")
+	inside.Env = append(os.Environ(), variable+"=runtime.sock")
+	inside.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWUSER | syscall.CLONE_NEWPID}
+	out, err := inside.CombinedOutput()
+	if inside.ProcessState == nil {
+		t.Skipf("cannot create a PID namespace: %v", err)
+	}
+	if err != nil {
+		t.Errorf("in a container: %v\n%s", err, out)
 	}
 }

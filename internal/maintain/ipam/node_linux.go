@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // lock waits for a flock, which lasts until the file is closed.
@@ -34,8 +36,29 @@ func lock(ctx context.Context, name string) (*os.File, error) {
 // namespaceFiles match the network namespaces of processes, and those that container runtimes keep without one.
 var namespaceFiles = []string{"/proc/[0-9]*/ns/net", "/run/netns/*", "/run/docker/netns/*", "/run/containerd/*/netns/*"}
 
-// AddressesInUse lists the addresses of this machine's network namespaces. It needs root.
-func AddressesInUse() (all []netip.Addr, _ error) {
+// checkSeesRuntime refuses if the processes of pods are hidden, as they are from a container without hostPID.
+// The kernel reports the PID 0 for a peer outside this PID namespace.
+func checkSeesRuntime(socket string) error {
+	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	if err != nil {
+		return err
+	}
+	defer unix.Close(fd)
+	if err := unix.Connect(fd, &unix.SockaddrUnix{Name: socket}); err != nil {
+		return fmt.Errorf("connect to %s: %w", socket, err)
+	}
+	peer, err := unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
+	if err == nil && peer.Pid == 0 {
+		return usererr.Hint(errors.New("this process cannot see those of the container runtime"), "run it on the node itself, or in a pod with hostPID")
+	}
+	return err
+}
+
+// AddressesInUse lists the addresses of this machine's network namespaces. It needs root, and the container runtime's socket.
+func AddressesInUse(socket string) (all []netip.Addr, _ error) {
+	if err := checkSeesRuntime(socket); err != nil {
+		return nil, err
+	}
 	seen := map[uint64]bool{}
 	for _, pattern := range namespaceFiles {
 		files, _ := filepath.Glob(pattern) // the pattern is valid

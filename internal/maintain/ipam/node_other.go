@@ -12,4 +12,4 @@ import (
 func lock(context.Context, string) (*os.File, error) { return nil, errors.ErrUnsupported }
 
 // AddressesInUse fails, because only Linux has network namespaces.
-func AddressesInUse() ([]netip.Addr, error) { return nil, errors.ErrUnsupported }
+func AddressesInUse(string) ([]netip.Addr, error) { return nil, errors.ErrUnsupported }
