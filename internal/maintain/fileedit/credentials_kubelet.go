@@ -20,7 +20,7 @@ func (n *Node) KubeletRequest() ([]byte, error) {
 	file := pki.KubeletPEM(n.found)
 	content, err := n.read(file)
 	if err == nil {
-		content, err = kubeletcert.WriteRequest(content, time.Now())
+		content, err = kubeletcert.WriteRequest(content, kubeletcert.ReadMachine(string(n.root)), time.Now())
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)

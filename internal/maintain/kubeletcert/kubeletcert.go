@@ -3,7 +3,8 @@
 // The node writes a certificate request with its present key, and the cluster signs it. No private key therefore leaves
 // the node, and no bootstrap token is created. The expired certificate proves that the node had the requested name.
 //
-// It refuses a node that was removed from the cluster, or whose name another kubelet now uses.
+// It refuses a node that was removed from the cluster, or whose name another machine has taken.
+// Two kubelets with one name would both run its pods, and could both write to their volumes.
 package kubeletcert
 
 import (
@@ -33,13 +34,14 @@ const (
 // A Request asks for the successor of a kubelet's certificate.
 type Request struct {
 	Node    string
+	Machine Machine
 	Expired *x509.Certificate
 	// CSR is the certificate request, as PEM.
 	CSR []byte
 }
 
-// WriteRequest returns the expired certificate of a kubelet's PEM file and a request for its successor, both as PEM.
-func WriteRequest(file []byte, now time.Time) ([]byte, error) {
+// WriteRequest returns the expired certificate of a kubelet's PEM file, a request for its successor and the machine, all as PEM.
+func WriteRequest(file []byte, machine Machine, now time.Time) ([]byte, error) {
 	pair, err := tls.X509KeyPair(file, file)
 	if err != nil {
 		return nil, fmt.Errorf("it has no certificate with its key: %w", err)
@@ -51,14 +53,14 @@ func WriteRequest(file []byte, now time.Time) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(encode(certutil.CertificateBlockType, pair.Leaf.Raw), encode(certutil.CertificateRequestBlockType, csr)), nil
+	return slices.Concat(encode(certutil.CertificateBlockType, pair.Leaf.Raw), encode(certutil.CertificateRequestBlockType, csr), machine.encode()), nil
 }
 
 // ReadRequest reads the result of [WriteRequest]. It accepts only a request for the name and the key of a node's
 // certificate that one of the CAs has signed.
 func ReadRequest(text []byte, cas []*x509.Certificate) (Request, error) {
 	first, rest := pem.Decode(text)
-	second, _ := pem.Decode(rest)
+	second, rest := pem.Decode(rest)
 	if first == nil || second == nil {
 		return Request{}, errors.New("the node has sent no certificate request")
 	}
@@ -80,7 +82,7 @@ func ReadRequest(text []byte, cas []*x509.Certificate) (Request, error) {
 	case !isSuccessor || csr.CheckSignature() != nil:
 		return Request{}, errors.New("the request is not for the name and the key of the kubelet's certificate")
 	}
-	return Request{Node: node, Expired: expired, CSR: encode(certutil.CertificateRequestBlockType, csr.Raw)}, nil
+	return Request{Node: node, Machine: decodeMachine(rest), Expired: expired, CSR: encode(certutil.CertificateRequestBlockType, csr.Raw)}, nil
 }
 
 // Install returns a kubelet's PEM file with a new chain of certificates, which must be for the same name and key.

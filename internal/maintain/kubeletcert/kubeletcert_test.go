@@ -18,6 +18,7 @@ import (
 
 var (
 	now     = time.Now()
+	machine = Machine{MachineID: "4f2a9c"}
 	cluster = pkitest.NewCA("kubernetes", now.AddDate(-2, 0, 0))
 )
 
@@ -28,7 +29,7 @@ func expiredFile(ca pkitest.Pair, name, group string) []byte {
 
 func requestOf(t *testing.T, file []byte) []byte {
 	t.Helper()
-	text, err := WriteRequest(file, now)
+	text, err := WriteRequest(file, machine, now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +56,7 @@ func TestARenewalKeepsTheNameAndTheKey(t *testing.T) {
 	file := expiredFile(cluster, "system:node:w-1", nodesGroup)
 	text := requestOf(t, file)
 	request, err := ReadRequest(text, pki.CAsIn(cluster.Cert))
-	if err != nil || request.Node != "w-1" || strings.Contains(string(text), "PRIVATE") {
+	if err != nil || request.Node != "w-1" || request.Machine != machine || strings.Contains(string(text), "PRIVATE") {
 		t.Fatalf("got node %q and %v from\n%s", request.Node, err, text)
 	}
 	renewed, err := Install(file, sign(t, request.CSR, now.Add(-time.Minute)), now)
@@ -66,7 +67,7 @@ func TestARenewalKeepsTheNameAndTheKey(t *testing.T) {
 	if err != nil || pair.Leaf.Subject.String() != "CN=system:node:w-1,O=system:nodes" || pki.KeyID(pair.Leaf.PublicKey) != pki.KeyID(request.Expired.PublicKey) {
 		t.Errorf("got %v and\n%s", err, renewed)
 	}
-	if _, err := WriteRequest(renewed, now); !errors.Is(err, txn.ErrNoChange) {
+	if _, err := WriteRequest(renewed, machine, now); !errors.Is(err, txn.ErrNoChange) {
 		t.Errorf("a second request: got %v, want no change", err)
 	}
 }

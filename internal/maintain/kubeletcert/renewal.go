@@ -12,7 +12,7 @@ type Cluster interface {
 	// ClientCAs returns the CAs with which the API server verifies clients.
 	ClientCAs(context.Context) ([]*x509.Certificate, error)
 	// CheckKubeletRequest changes nothing, and returns an error if the request of a node must not be signed.
-	CheckKubeletRequest(ctx context.Context, node string, csr []byte) error
+	CheckKubeletRequest(context.Context, Request) error
 	// SignKubeletRequest returns the new chain of certificates as PEM.
 	SignKubeletRequest(ctx context.Context, csr []byte) ([]byte, error)
 }
@@ -49,7 +49,7 @@ func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
 			r.request.Node, r.request.Expired.NotAfter.UTC().Format(time.DateOnly)),
 		"install it on that node, and restart its kubelet",
 		"it keeps the kubelet's key; do not renew it if that key may have leaked",
-	}, r.Cluster.CheckKubeletRequest(ctx, r.request.Node, r.request.CSR)
+	}, r.Cluster.CheckKubeletRequest(ctx, r.request)
 }
 
 // Do implements [txn.Action].

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/maintain/kubeletcert"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -38,25 +39,39 @@ func (c *Cluster) ClientCAs(ctx context.Context) ([]*x509.Certificate, error) {
 }
 
 // CheckKubeletRequest refuses the request of a node that was removed or replaced, and tries any other as a dry run.
-func (c *Cluster) CheckKubeletRequest(ctx context.Context, name string, csr []byte) error {
+func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request) error {
+	name := r.Node
 	if err := checkNames(name); err != nil {
 		return err
 	}
-	switch node, err := c.get(ctx, "/api/v1/nodes/"+name); {
+	var node corev1.Node
+	switch err := c.read(ctx, "/api/v1/nodes/"+name, &node); {
+	case writer.StatusCode(err) == http.StatusNotFound:
+		return usererr.Hint(fmt.Errorf("the cluster has no Node %s", name), "if it was removed by mistake, run kubeadm reset and kubeadm join on it")
 	case err != nil:
 		return fmt.Errorf("read Node %s: %w", name, err)
-	case node == nil:
-		return usererr.Hint(fmt.Errorf("the cluster has no Node %s", name), "if it was removed by mistake, run kubeadm reset and kubeadm join on it")
 	}
-	isAlive, err := isRenewed(ctx, func() (time.Time, error) { return c.leaseRenewal(ctx, name) })
+	const rejoin = "to use this machine, run kubeadm reset on it, and then kubeadm join with a name that no other machine has"
+	likeness := r.Machine.Compare(kubeletcert.Machine{SystemUUID: node.Status.NodeInfo.SystemUUID, MachineID: node.Status.NodeInfo.MachineID})
+	if likeness == kubeletcert.Different {
+		return usererr.Hint(fmt.Errorf("another machine has taken the name %s: the Node has another system UUID or machine ID", name), rejoin)
+	}
+	var renewed time.Time
+	isAlive, err := isRenewed(ctx, func() (_ time.Time, err error) {
+		renewed, err = c.leaseRenewal(ctx, name)
+		return renewed, err
+	})
 	if err != nil {
 		return fmt.Errorf("read the Lease of Node %s: %w", name, err)
+	}
+	if renewed.IsZero() && likeness != kubeletcert.Same {
+		return usererr.Hint(fmt.Errorf("cannot tell whether another machine has taken the name %s: the Node has no Lease, and its status does not identify this machine", name), rejoin)
 	}
 	if isAlive {
 		return usererr.Hint(fmt.Errorf("a kubelet with a valid certificate renews the Lease of Node %s", name),
 			"another machine may have replaced this one; if the kubelet has only just stopped, try again in a minute")
 	}
-	if _, err := c.send(ctx, http.MethodPost, signingRequests+dryRun, kubeletRequest(csr)); err != nil {
+	if _, err := c.send(ctx, http.MethodPost, signingRequests+dryRun, kubeletRequest(r.CSR)); err != nil {
 		return fmt.Errorf("create a CertificateSigningRequest: %w", err)
 	}
 	return nil

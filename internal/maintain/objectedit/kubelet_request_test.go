@@ -7,6 +7,8 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/maintain/kubeletcert"
 )
 
 func TestOnlyTheRequestOfASilentNodeIsSigned(t *testing.T) {
@@ -17,8 +19,28 @@ func TestOnlyTheRequestOfASilentNodeIsSigned(t *testing.T) {
 		s.put("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/"+name, parse(t, fmt.Sprintf("{spec: {renewTime: %q}}", renewed)))
 	}
 	for name, want := range map[string]string{"silent": "<nil>", "replaced": "renews the Lease", "removed": "has no Node removed"} {
-		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), name, nil)); !strings.Contains(got, want) {
+		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), kubeletcert.Request{Node: name})); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestASilentLeaseDoesNotShowThatTheNameIsFree(t *testing.T) {
+	s := newServer(t)
+	for _, name := range []string{"silent", "no-lease"} {
+		s.put("/api/v1/nodes/"+name, parse(t, "{kind: Node, status: {nodeInfo: {systemUUID: UUID, machineID: id}}}"))
+	}
+	s.put("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/silent", parse(t, `{spec: {renewTime: "2020-01-01T00:00:00.000000Z"}}`))
+	for _, tt := range []struct{ node, uuid, id, want string }{
+		{"silent", "other", "other", "another machine has taken the name silent: the Node has another"},
+		{"silent", "after-a-stop", "id", "<nil>"},
+		{"no-lease", "uuid", "id", "<nil>"},
+		{"no-lease", "of-a-clone", "id", "cannot tell"},
+		{"no-lease", "", "", "cannot tell"},
+	} {
+		request := kubeletcert.Request{Node: tt.node, Machine: kubeletcert.Machine{SystemUUID: tt.uuid, MachineID: tt.id}}
+		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), request)); !strings.HasPrefix(got, tt.want) {
+			t.Errorf("%+v: got %q", tt, got)
 		}
 	}
 }
