@@ -114,8 +114,9 @@ type Gap struct {
 // How ktriage doctor exits when it has nothing to complain about, and when there
 // is something that it could not judge.
 const (
-	ExitOK      = 0
-	exitUnknown = 3
+	ExitOK       = 0
+	exitCritical = 2
+	exitUnknown  = 3
 )
 
 // doctorTimeout is far above what a run may take.

@@ -150,7 +150,7 @@ func (w *Watch) Stop() error {
 	}
 	kill := time.AfterFunc(time.Minute, func() { syscall.Kill(w.pid, syscall.SIGKILL) })
 	defer kill.Stop()
-	if err := errors.Join(syscall.Kill(w.pid, syscall.SIGTERM), w.cmd.Wait()); err != nil && w.cmd.ProcessState.ExitCode() != ExitCritical {
+	if err := errors.Join(syscall.Kill(w.pid, syscall.SIGTERM), w.cmd.Wait()); err != nil && w.cmd.ProcessState.ExitCode() != exitCritical {
 		return fmt.Errorf("stop ktriage watch: %w\n%s", err, &w.stderr)
 	}
 	return nil
