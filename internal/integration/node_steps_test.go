@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -131,7 +132,7 @@ func TestNothingStartsAnEtcdThatHasLostItsData(t *testing.T) {
 				}, "cp-1")
 				offered := false
 				for _, p := range r.Problems {
-					offered = offered || slices.ContainsFunc(p.Remedies, func(x report.Remedy) bool { return x.Command == c.starts })
+					offered = offered || slices.ContainsFunc(p.Remedies, func(x report.Remedy) bool { return x.Command == command.Bind(c.starts, r.Cluster.ID) })
 					t.Log(p.Check, ": ", p.Because, changes(p))
 				}
 				// Without a readable manifest the data directory is assumed. That withholds the step, and is no cause.

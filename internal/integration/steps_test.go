@@ -124,7 +124,7 @@ func TestRecoveryStepsDoNotConflict(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ capture, want, forbid string }{
 		{"kubeadm/db-corrupted", `no other member is known`, "etcd-member-replace"},
-		{"postmortems/pm2-etcd-member-removed", `Its peers confirm this: etcd on cp-1 and cp-2\. .*etcd-member-replace --members cp-3 2\. Or `, "also affects etcd"},
+		{"postmortems/pm2-etcd-member-removed", `Its peers confirm this: etcd on cp-1 and cp-2\. .*etcd-member-replace --members cp-3 --cluster-id=\w+ 2\. Or `, "also affects etcd"},
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
