@@ -89,9 +89,10 @@ func (a *app) fixService() *cobra.Command {
 		Short: "Edit the kubelet's flags or the container runtime's configuration",
 		Long: `Show the diff of the files that have the settings, ask, replace them and restart
 the service. A flag can be in the unit, a drop-in or an environment file.
+The key SystemdCgroup stands for that option of containerd's default runtime.
 ` + fileEditHelp,
 		Example: `  ktriage fix service kubelet --remove-flag pod-infra-container-image
-  ktriage fix service containerd --set-runtime-key disabled_plugins=`,
+  ktriage fix service containerd --set-runtime-key disabled_plugins= --set-runtime-key SystemdCgroup=true`,
 		ValidArgs: []string{"kubelet", "containerd", "crio"},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {

@@ -16,3 +16,6 @@ const (
 
 // PutBack copies the file Name into the manifests directory, for a pod whose manifest is missing or cannot be parsed.
 const PutBack Op = "put-back"
+
+// SystemdCgroup is a key for [SetRuntimeKey] that stands for the option of containerd's default runtime, whatever the file's version.
+const SystemdCgroup = "SystemdCgroup"

@@ -9,16 +9,17 @@ import (
 
 func TestContainerdGetsTheKubeletsCgroupDriver(t *testing.T) {
 	const (
-		mismatched = "/system.slice/containerd.service/kubepods-burstable-pod1.slice:cri-containerd:2f"
-		matched    = "/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod1.slice/cri-containerd-2f.scope"
-		runcType   = runtimeTypeKey + "=io.containerd.runc.v2"
+		mismatched       = "/system.slice/containerd.service/kubepods-burstable-pod1.slice:cri-containerd:2f"
+		matched          = "/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod1.slice/cri-containerd-2f.scope"
+		criRuntimes      = `plugins."io.containerd.grpc.v1.cri".containerd.`
+		systemdCgroupKey = criRuntimes + "runtimes.runc.options.SystemdCgroup"
 	)
 	for _, tt := range []struct {
 		name, cgroup, config, want string
 		version                    int
 	}{
-		{"the default configuration", mismatched, "version=2 " + runcType + " " + systemdCgroupKey + "=false", systemdCgroupKey + "=true", 2},
-		{"a file without the runtime", mismatched, "version=2", runcType + " " + systemdCgroupKey + "=true", 2},
+		{"the default configuration", mismatched, "version=2 " + systemdCgroupKey + "=false", "SystemdCgroup=true", 2},
+		{"a file without a version", mismatched, "root=/data", "SystemdCgroup=true", 2},
 		{"the drivers match", matched, "version=2", "", 2},
 		{"cgroup v1 tolerates it", mismatched, "version=2", "", 1},
 		{"the file is already corrected", mismatched, "version=2 " + systemdCgroupKey + "=true", "", 2},

@@ -51,7 +51,8 @@ func serviceChange(x sibling.Change) (c edit.Change, ok bool) {
 	switch isRuntime := x.Program == condition.Runtime; {
 	case x.Aspect == sibling.RuntimeConfig && isRuntime:
 		c.Op = edit.SetRuntimeKey
-		return c, !strings.Contains(x.Name, "[") // an array of tables
+		leavesNoType := strings.HasSuffix(x.Name, ".runtime_type") && x.Good == ""
+		return c, !strings.Contains(x.Name, "[") && !leavesNoType // the first is in an array of tables
 	case x.Aspect == sibling.NetworkConfig && isRuntime:
 		c.Op = edit.SetNetworkKey
 		return c, true

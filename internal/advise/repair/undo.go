@@ -35,7 +35,14 @@ func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Rem
 		p, _ = find(slices.DeleteFunc(all, func(q pod) bool { return q.name != q.component }), ofFile)
 	}
 	p = p.withUndone(dependingOn(x, others))
-	return undoTogether(x, others, p.undoOne)
+	r := undoTogether(x, others, p.undoOne)
+	for _, i := range l.Instances {
+		if i.Program == condition.Runtime && i.Node == x.Nodes[0] && i.Host != nil {
+			files, _ := host.Named.One(i.Host.View)
+			return withCgroupDriver(r, files)
+		}
+	}
+	return r
 }
 
 // withUndone returns the pod with the flags that it has after some changes are taken back.

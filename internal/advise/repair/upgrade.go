@@ -45,7 +45,10 @@ func afterUpgrade(f checks.Finding, node host.Node, files host.Files) checks.Rem
 		}
 		return removeKubeletFlags(cmp.Or(f.Values(condition.UnknownFlag)...), kubelet.Flags)
 	case quotes(f, "unknown service runtime.v1") && runtime.Unit == "containerd.service":
-		return enableCRI(runtime.Config)
+		if kubeletCgroupDriver(files) == "" { // the plugin could come up with another driver than the kubelet's
+			return checks.Remedy{}
+		}
+		return withCgroupDriver(enableCRI(runtime.Config), files)
 	// Source: k8s.io/kubernetes, pkg/kubelet/apis/config/validation/validation_linux.go.
 	case quotes(f, "kubelet is configured to not run on a host using cgroup v1"):
 		return checks.Remedy{
@@ -108,19 +111,20 @@ func removeKubeletFlags(rejected string, flags []host.Assignment) checks.Remedy 
 	return r
 }
 
+const disabledPlugins = "disabled_plugins"
+
 // onlyCRI matches a list that has only the CRI plugin, under its name in any version of containerd's configuration.
 var onlyCRI = lazyregexp.New(`^\W*(?:io\.containerd\.grpc\.v1\.)?cri\W*$`)
 
 // enableCRI takes out the line with which Docker's package of containerd disables the CRI.
 func enableCRI(config []host.Assignment) checks.Remedy {
-	const key = "disabled_plugins"
-	i := slices.IndexFunc(config, func(a host.Assignment) bool { return a.Name == key && onlyCRI().MatchString(a.Value) })
+	i := slices.IndexFunc(config, func(a host.Assignment) bool { return a.Name == disabledPlugins && onlyCRI().MatchString(a.Value) })
 	if i < 0 {
 		return checks.Remedy{}
 	}
 	return checks.Remedy{
-		Title:  "remove " + key + " from containerd's configuration, which turns its CRI plugin back on",
-		Action: &edit.File{Kind: edit.Service, Name: "containerd", Changes: []edit.Change{{Op: edit.SetRuntimeKey, Name: key}}},
+		Title:  "turn containerd's CRI plugin back on by removing " + disabledPlugins + " from its configuration",
+		Action: &edit.File{Kind: edit.Service, Name: "containerd", Changes: []edit.Change{{Op: edit.SetRuntimeKey, Name: disabledPlugins}}},
 		Cost:   effect.Cost{Confined: true},
 	}
 }

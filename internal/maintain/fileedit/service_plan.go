@@ -40,7 +40,7 @@ func (s *serviceEdit) planChanges(f *edit.File) error {
 	}
 	var ofUnit []edit.Change
 	edited := map[string][]byte{}
-	for _, c := range f.Changes {
+	for _, c := range s.expandSystemdCgroup(f.Changes, found.Config) {
 		isFlag := c.Op == edit.SetFlag || c.Op == edit.RemoveFlag
 		switch {
 		case c.Op == edit.SetRuntimeKey || c.Op == edit.SetNetworkKey:

@@ -58,12 +58,22 @@ var Directives = []ServiceSetting{
 	{names: "PATH", Errors: []string{"executable file not found"}, Repair: "add the missing program's directory to"},
 }
 
+// RuncType is the runtime_type of containerd's handler runc.
+const RuncType = "io.containerd.runc.v2"
+
+// The cgroup drivers. The kubelet and containerd default to cgroupfs.
+const (
+	Cgroupfs      = "cgroupfs"
+	SystemdDriver = "systemd"
+)
+
 // RuntimeSettings has those of containerd's configuration, by their last key. Source: github.com/containerd/containerd,
 // pkg/cri/config/config_unix.go and defaults.
 var RuntimeSettings = []ServiceSetting{
 	{names: "snapshotter", Default: "overlayfs", Refers: true},
 	{names: "default_runtime_name", Default: "runc", Refers: true},
-	{names: "runtime_type", Usual: []string{"io.containerd.runc.v2"}, Refers: true}, // no default: it would unsandbox a handler such as gVisor
+	{names: "runtime_type", Usual: []string{RuncType}, Refers: true}, // no default: it would unsandbox a handler such as gVisor
+	{names: "version", Usual: []string{"2", "3", "4"}},               // without it, containerd ignores the tables of its plugins
 	{names: "bin_dir", Default: "/opt/cni/bin", Refers: true},
 	{names: "conf_dir", Default: "/etc/cni/net.d", Refers: true, Errors: []string{"cni plugin not initialized"}},
 	{names: "disabled_plugins", Holds: "cri", Errors: []string{"unknown service runtime.v1", "unknown service runtime.v1alpha2"}},

@@ -93,6 +93,8 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	ds, compared := f.differences(i, s)
 	ds = f.compareWithBackup(i, s, f.recall(i, s, append(ds, i.overrides(ds)...)))
 	f.addSandboxImage(i, ds)
+	addRuncType(ds)
+	ds = slices.DeleteFunc(ds, func(d Difference) bool { return f.wouldSplitDrivers(i, d) })
 	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
 	// only if nothing else differs.
 	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
