@@ -138,7 +138,7 @@ func (t Taker) StoppablePod() string {
 }
 
 // Remedy takes the load off a node, and needs the value {unit}. It has no command that stops a service which may be
-// the cluster's datastore, its storage or the node's network.
+// the cluster's datastore, its storage or the node's network. It limits, pauses or stops only a job, and never a daemon.
 func (t Taker) Remedy(node string) checks.Remedy {
 	r := checks.Remedy{Title: "stop or slow down the competing process", Risk: checks.Disruptive, Where: effect.Node, On: node, Unless: "the cluster depends on that process"}
 	switch {
@@ -159,14 +159,31 @@ func (t Taker) Remedy(node string) checks.Remedy {
 	case t.Unit() == "":
 	case t.resource == Network, program.MustKeepRunning(t.Unit(), t.user.Name):
 		r.Title = "stop {unit} or slow it down"
-	case t.resource == CPU:
+	case t.resource == CPU && (t.user.Starter == host.ByTimer || t.user.Starter == host.ByHand):
 		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
-		r.Equivalent = &edit.File{Kind: edit.Unit, Name: t.Unit(), Changes: []edit.Change{{Op: edit.LimitCPU, Name: "20%"}}}
+		r.Equivalent = t.edit(edit.Change{Op: edit.LimitCPU, Name: "20%"})
 		r.Cost.GivesUp = "some of that service's throughput"
-	case t.resource == Disk:
+	case t.resource == CPU: // a limit would stall the processes that wait for it, as all do for an on-access scanner
+		r.Title, r.Command = "lower the CPU weight of {unit} until the next boot", "systemctl set-property --runtime {unit} CPUWeight="+program.LowCPUWeight
+		r.Equivalent = t.edit(edit.Change{Op: edit.LowerCPUWeight})
+		r.Unless, r.Cost.GivesUp = "", "some of that service's throughput while the CPUs are busy"
+	case t.user.Starter == host.BySystem:
+		r.Title = "give {unit} another disk or an I/O limit"
+	case t.user.Starter == host.ByHand: // a stop would delete the unit
+		r.Title, r.Command = "pause {unit}; before it continues, give it another disk or an I/O limit", "systemctl kill --signal=STOP {unit}"
+		r.Equivalent = t.edit(edit.Change{Op: edit.Pause})
+		r.Cost = effect.Cost{GivesUp: "this service's work until it continues", Undo: effect.Undo("run systemctl kill --signal=CONT " + t.Unit())}
+	default:
 		r.Title, r.Command = "stop {unit}; before it runs again, give it another disk or an I/O limit", "systemctl stop {unit}"
-		r.Equivalent = &edit.File{Kind: edit.Unit, Name: t.Unit(), Changes: []edit.Change{{Op: edit.Stop}}}
+		r.Equivalent = t.edit(edit.Change{Op: edit.Stop})
 		r.Cost = effect.Cost{GivesUp: "this service's work until it is started again", Undo: "start the service again"}
+		if t.user.Starter != host.ByTimer {
+			r.If = "a timer has started it"
+		}
 	}
 	return r
+}
+
+func (t Taker) edit(c edit.Change) *edit.File {
+	return &edit.File{Kind: edit.Unit, Name: t.Unit(), Changes: []edit.Change{c}}
 }

@@ -16,10 +16,22 @@ func TestTakerOf(t *testing.T) {
 		users         []host.User
 		want, command string
 	}{
-		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%"},
-		"a component uses more":             {CPU, []host.User{etcd, scan}, "", ""},
-		"too little":                        {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
-		"another disk":                      {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},
+		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUWeight=10"},
+		"a job gets a limit": {
+			CPU, []host.User{{Name: "gzip", Owner: host.Owner{Unit: "backup.service", Starter: host.ByTimer}, CPU: 6}},
+			"backup.service (process gzip) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%",
+		},
+		"a daemon is not stopped": {
+			Disk, []host.User{{Name: "snapd", Owner: host.Owner{Unit: "snapd.service", Starter: host.BySystem}, Written: 200 * mib}},
+			"snapd.service (process snapd) writes 20.0 MiB/s", "",
+		},
+		"a transient unit is paused": {
+			Disk, []host.User{{Name: "dd", Owner: host.Owner{Unit: "copy.service", Starter: host.ByHand}, Written: 200 * mib}},
+			"copy.service (process dd) writes 20.0 MiB/s", "systemctl kill --signal=STOP {unit}",
+		},
+		"a component uses more": {CPU, []host.User{etcd, scan}, "", ""},
+		"too little":            {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
+		"another disk":          {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},
 		"a command in an SSH session": {
 			Disk, []host.User{etcd, {Name: "dd", PID: 9, Owner: in("ssh.service"), Written: 200 * mib}}, "dd (PID 9, unit ssh.service) writes 20.0 MiB/s",
 			"grep -qx dd /proc/9/comm && kill -STOP 9",

@@ -41,7 +41,19 @@ type Blind struct {
 type Owner struct {
 	Pod  string `json:"pod,omitempty"` // namespace/name, or the UID if the name is unknown
 	Unit string `json:"unit,omitempty"`
+	// Starter is what starts a service. It is empty in older captures.
+	Starter Starter `json:"starter,omitempty"`
 }
+
+// A Starter is what starts a systemd service.
+type Starter string
+
+// The starters.
+const (
+	ByTimer  Starter = "timer"
+	ByHand   Starter = "systemd-run"
+	BySystem Starter = "system" // the boot, a socket or another unit: it is a daemon, for which others may wait
+)
 
 // A User is a process, several children of one process, or a whole cgroup, which has no
 // name and no parent. It never holds command-line arguments, as they can be secrets.

@@ -56,17 +56,23 @@ func (a *app) fixUnit() *cobra.Command {
 	var f editFlags
 	cmd := &cobra.Command{
 		Use:   string(edit.Unit) + " SERVICE",
-		Short: "Stop or limit a systemd service that slows the control plane",
-		Long: `Stop a service, or limit its CPU until the next boot. Run it as root on the
-node, or add --ssh to go through nodes one at a time.
+		Short: "Hold back a systemd service that slows the control plane",
+		Long: `Hold back a service until the next boot at most. Run it as root on the node, or
+add --ssh to go through nodes one at a time. It prints the command that takes
+the change back.
+
+Other processes may wait for a daemon, such as an on-access scanner, so a daemon
+only gets --lower-cpu-weight. --limit-cpu and --pause need a job, which a timer
+or systemd-run has started. --stop needs a timer.
 
 It refuses the services of Kubernetes, and the databases, storage servers, network
 services and package managers that it knows by name. It stops no service that a
 running unit requires. A timer that starts the service more than once an hour
-is stopped too. It prints the command that takes the change back.
+is stopped too.
 
 Exit codes: 0 done, 4 refused with nothing changed, 5 failed, 64 usage error.`,
 		Example: `  ktriage fix unit backup.service --stop --ssh=cp-1
+  ktriage fix unit fapolicyd.service --lower-cpu-weight
   ktriage fix unit virus-scan.service --limit-cpu 20%`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -81,7 +87,9 @@ Exit codes: 0 done, 4 refused with nothing changed, 5 failed, 64 usage error.`,
 			return a.performOnNodes(cmd, &f, request, action)
 		},
 	}
-	f.addChanges(cmd.Flags(), edit.Stop, edit.LimitCPU)
+	f.addChanges(cmd.Flags(), edit.LowerCPUWeight, edit.LimitCPU, edit.Pause, edit.Stop)
+	cmd.Flag(string(edit.LowerCPUWeight)).Usage = "give the service a tenth of the default CPU weight"
+	cmd.Flag(string(edit.Pause)).Usage = "pause the service's processes"
 	f.addNodeEdit(cmd)
 	return cmd
 }

@@ -20,6 +20,8 @@ const AdminCertificate Kind = "admin-certificate"
 
 // The changes of a [Unit].
 const (
-	Stop     Op = "stop"
-	LimitCPU Op = "limit-cpu" // Name, a percentage of one core
+	Stop           Op = "stop"
+	Pause          Op = "pause"
+	LowerCPUWeight Op = "lower-cpu-weight"
+	LimitCPU       Op = "limit-cpu" // Name, a percentage of one core
 )

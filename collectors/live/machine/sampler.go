@@ -94,6 +94,7 @@ func (s *Sampler) sample(now time.Time) {
 		step.Processes = append(step.Processes, s.etcdTools(s.processes, processes)...)
 		step.Cgroups = heaviest(s.cgroupUsers(s.cgroups, cgroups), seconds)
 		s.namePods(step.Processes, step.Cgroups)
+		s.addStarters(step.Processes, step.Cgroups)
 	}
 	s.at, s.processes, s.cgroups, s.connections = now, processes, cgroups, connections
 	if step.From.IsZero() {

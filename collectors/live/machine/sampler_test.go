@@ -70,7 +70,7 @@ func (n *fakeNode) want(want ...host.User) {
 func TestSamplerAttributesToProcesses(t *testing.T) {
 	type p = fakeProcess
 	const unit = "/system.slice/backup.service"
-	backup, pod := host.Owner{Unit: "backup.service"}, host.Owner{Pod: "ops/backup-x"}
+	backup, pod := host.Owner{Unit: "backup.service", Starter: host.BySystem}, host.Owner{Pod: "ops/backup-x"}
 	systemd := func(written, cpu, reaped int) p {
 		return p{pid: 1, name: "systemd", cgroup: "/init.scope", written: written, reapedCPU: cpu, reaped: reaped}
 	}
@@ -140,7 +140,7 @@ func TestSamplerSeesAnIdleEtcdctl(t *testing.T) {
 	n := newFakeNode(t)
 	n.run(fakeProcess{pid: 20, start: 20, name: "etcdctl", cgroup: "/system.slice/tidy.service"})
 	n.run()
-	want := []host.User{{Name: "etcdctl", PID: 20, Owner: host.Owner{Unit: "tidy.service"}}}
+	want := []host.User{{Name: "etcdctl", PID: 20, Owner: host.Owner{Unit: "tidy.service", Starter: host.BySystem}}}
 	if d := cmp.Diff(want, n.History().Between(time.Time{}, n.now).Users); d != "" {
 		t.Errorf("users (-want +got):\n%s", d)
 	}
@@ -168,7 +168,7 @@ func TestSamplerReadsCgroups(t *testing.T) {
 				n.run(fakeProcess{pid: 1, name: "systemd", cgroup: "/init.scope", written: i * 100, reapedCPU: i * 50, reaped: i},
 					fakeProcess{pid: 20, ppid: 1, start: 20, name: "mysqld", cgroup: backupPod + "/crio-1.scope", written: i * 900, cpu: i * 30})
 			}
-			n.want(host.User{Owner: host.Owner{Unit: "backup.service"}, Written: 100 * mib, CPU: 0.5, Near: 100 * mib},
+			n.want(host.User{Owner: host.Owner{Unit: "backup.service", Starter: host.BySystem}, Written: 100 * mib, CPU: 0.5, Near: 100 * mib},
 				host.User{Name: "mysqld", PID: 20, Parent: "systemd", ParentPID: 1, Owner: host.Owner{Pod: "ops/backup-x"}, Written: 900 * mib, CPU: 0.3, Far: 900 * mib})
 		})
 	}

@@ -1,5 +1,7 @@
-// Package nodeunit stops or limits a systemd service that takes the disk or the CPU from the control plane.
-// Both last until the next boot at most, and write no file below /etc.
+// Package nodeunit holds back a systemd service that takes the disk or the CPU from the control plane.
+// Each change lasts until the next boot at most, and writes no file below /etc.
+//
+// Only a job is stopped, paused or limited. Other processes may wait for a daemon, as all do for an on-access scanner.
 package nodeunit
 
 import (
@@ -45,6 +47,8 @@ type Action struct {
 	change    edit.Change
 	// timers are stopped with the service. The preview finds them.
 	timers []string
+	// weight is the CPUWeight that the preview has found, if one is set.
+	weight string
 }
 
 // Plan checks an edit of the kind [edit.Unit].
@@ -53,7 +57,7 @@ func Plan(systemctl Systemctl, f *edit.File) (*Action, error) {
 	case !unitName().MatchString(f.Name):
 		return nil, usererr.Usagef("%q is not the name of a service, such as backup.service", f.Name)
 	case len(f.Changes) != 1:
-		return nil, usererr.Usagef("expected either --%s or --%s", edit.Stop, edit.LimitCPU)
+		return nil, usererr.Usagef("expected one of --%s, --%s, --%s and --%s", edit.LowerCPUWeight, edit.LimitCPU, edit.Pause, edit.Stop)
 	case f.Changes[0].Op == edit.LimitCPU && !percentage().MatchString(f.Changes[0].Name):
 		return nil, usererr.Usagef("--%s %q is not a percentage of at least 10%%", edit.LimitCPU, f.Changes[0].Name)
 	}
@@ -66,6 +70,15 @@ type properties map[string]string
 func (p properties) runs() bool {
 	return p["ActiveState"] != "inactive" && p["ActiveState"] != "failed"
 }
+
+// hasTimer reports whether a timer starts the service, and nothing else does on behalf of a client.
+func (p properties) hasTimer() bool {
+	triggers := strings.Fields(p["TriggeredBy"])
+	return len(triggers) > 0 && !slices.ContainsFunc(triggers, func(name string) bool { return !strings.HasSuffix(name, ".timer") })
+}
+
+// isJob reports whether a timer or systemd-run has started the service.
+func (p properties) isJob() bool { return p.hasTimer() || p["Transient"] == "yes" }
 
 // names returns that of a service, and those of the programs that it starts.
 func (p properties) names() []string {
@@ -80,7 +93,7 @@ func (p properties) names() []string {
 var stoppedWith = []string{"RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo"}
 
 func (a *Action) show(ctx context.Context, unit string) (properties, error) {
-	names := "Id,LoadState,ActiveState,ExecStart,TriggeredBy,CPUQuotaPerSecUSec,TimersMonotonic,TimersCalendar," + strings.Join(stoppedWith, ",")
+	names := "Id,LoadState,ActiveState,ExecStart,TriggeredBy,Transient,CPUWeight,CPUQuotaPerSecUSec,TimersMonotonic,TimersCalendar," + strings.Join(stoppedWith, ",")
 	out, err := a.systemctl(ctx, "show", "--property="+names, "--", unit)
 	found := properties{}
 	for line := range strings.Lines(out) {
@@ -103,10 +116,33 @@ func (a *Action) Preview(ctx context.Context) ([]string, error) {
 	case program.MustKeepRunning(service.names()...):
 		refusal := fmt.Errorf("%s seems to be a database, a storage server, a network service or a package manager", a.unit)
 		return nil, usererr.Hint(refusal, "if the cluster does not depend on it, use systemctl on the node")
+	case a.change.Op == edit.LowerCPUWeight:
+		return a.previewWeight(service)
+	case !service.runs() && !service.hasTimer():
+		return nil, fmt.Errorf("%s does not run: %w", a.unit, txn.ErrNoChange)
+	case !service.isJob():
+		refusal := fmt.Errorf("neither a timer nor systemd-run has started %s, so other processes may wait for it", a.unit)
+		return nil, usererr.Hint(refusal, "use --"+string(edit.LowerCPUWeight)+", or systemctl on the node")
 	case a.change.Op == edit.LimitCPU:
 		return a.previewLimit(service)
+	case a.change.Op == edit.Pause:
+		return []string{"pause the processes of " + a.unit + " with SIGSTOP", a.wayBack()}, nil
+	case !service.hasTimer():
+		refusal := fmt.Errorf("%s is a transient unit, so it could not be started again", a.unit)
+		return nil, usererr.Hint(refusal, "use --"+string(edit.Pause))
 	}
 	return a.previewStop(ctx, service)
+}
+
+func (a *Action) previewWeight(service properties) ([]string, error) {
+	a.weight = ""
+	if present, err := strconv.Atoi(service["CPUWeight"]); err == nil { // otherwise it is not set
+		if low, _ := strconv.Atoi(program.LowCPUWeight); present <= low {
+			return nil, fmt.Errorf("%s has a CPU weight of only %d: %w", a.unit, present, txn.ErrNoChange)
+		}
+		a.weight = service["CPUWeight"]
+	}
+	return []string{"lower the CPU weight of " + a.unit + " to " + program.LowCPUWeight + " until the next boot", a.wayBack()}, nil
 }
 
 func (a *Action) previewLimit(service properties) ([]string, error) {
@@ -164,7 +200,14 @@ func (a *Action) checkMayStop(ctx context.Context, service properties) error {
 
 // Do implements [txn.Action].
 func (a *Action) Do(ctx context.Context) (string, error) {
-	if a.change.Op == edit.LimitCPU {
+	switch a.change.Op {
+	case edit.LowerCPUWeight:
+		_, err := a.systemctl(ctx, "set-property", "--runtime", "--", a.unit, "CPUWeight="+program.LowCPUWeight)
+		return a.unit + " has a CPU weight of " + program.LowCPUWeight + "; " + a.wayBack(), err
+	case edit.Pause:
+		_, err := a.systemctl(ctx, "kill", "--signal=STOP", "--", a.unit)
+		return a.unit + " is paused; " + a.wayBack(), err
+	case edit.LimitCPU:
 		_, err := a.systemctl(ctx, "set-property", "--runtime", "--", a.unit, "CPUQuota="+a.change.Name)
 		return a.unit + " is limited to " + a.change.Name + " of a core; " + a.wayBack(), err
 	}
@@ -176,7 +219,12 @@ func (a *Action) Do(ctx context.Context) (string, error) {
 
 // wayBack names the command that takes the change back. No journal records it.
 func (a *Action) wayBack() string {
-	if a.change.Op == edit.LimitCPU {
+	switch a.change.Op {
+	case edit.LowerCPUWeight:
+		return "to restore its weight, run on the node: systemctl set-property --runtime " + a.unit + " CPUWeight=" + a.weight
+	case edit.Pause:
+		return "to let it continue, run on the node: systemctl kill --signal=CONT " + a.unit
+	case edit.LimitCPU:
 		return "to lift the limit, run on the node: systemctl set-property --runtime " + a.unit + " CPUQuota="
 	}
 	return "to start it again, run on the node: systemctl start " + strings.Join(append([]string{a.unit}, a.timers...), " ")

@@ -33,21 +33,25 @@ func (s *systemd) run(_ context.Context, args ...string) (string, error) {
 func TestActions(t *testing.T) {
 	const active, unlimited = "ActiveState=active\n", "CPUQuotaPerSecUSec=infinity\n"
 	stop, limit := edit.Change{Op: edit.Stop}, edit.Change{Op: edit.LimitCPU, Name: "20%"}
+	lower, pause := edit.Change{Op: edit.LowerCPUWeight}, edit.Change{Op: edit.Pause}
 	units := map[string]string{
-		"backup.service":  "ActiveState=activating\nTriggeredBy=backup.timer\nRequiredBy=idle.service\n" + unlimited,
-		"idle.service":    "ActiveState=inactive\n",
-		"tunnel.service":  active + "BoundBy=kubelet.service\n",
-		"kubelet.service": active + unlimited,
-		"agent.service":   "Id=kubelet.service\n" + active + unlimited,
-		"orders.service":  active + "ExecStart={ path=/usr/lib/postgresql/16/bin/postgres ; argv[]=postgres -D /srv }\n",
-		"export.service":  active + "RequiredBy=export.timer\nCPUQuotaPerSecUSec=100ms\n",
-		"haproxy.service": active + unlimited,
-		"export.timer":    active,
-		"backup.timer":    active + "TimersCalendar={ OnCalendar=*-*-* *:15:00 ; next_elapse=(null) }\nTimersMonotonic={ OnUnitActiveUSec=1h 30min ; next_elapse=0 }\n",
-		"sync.service":    "ActiveState=inactive\nTriggeredBy=sync.timer\nRequiredBy=sync.timer\n",
-		"sync.timer":      active + "TimersMonotonic={ OnUnitInactiveUSec=1min 30s ; next_elapse=0 }\n",
-		"scan.service":    active + "TriggeredBy=scan.timer\n",
-		"scan.timer":      active + "TimersCalendar={ OnCalendar=*-*-* *:00/5:00 ; next_elapse=(null) }\n",
+		"backup.service":    "ActiveState=activating\nTriggeredBy=backup.timer\nRequiredBy=idle.service\n" + unlimited,
+		"idle.service":      "ActiveState=inactive\n",
+		"tunnel.service":    active + "TriggeredBy=backup.timer\nBoundBy=kubelet.service\n",
+		"kubelet.service":   active + unlimited,
+		"agent.service":     "Id=kubelet.service\n" + active + unlimited,
+		"orders.service":    active + "ExecStart={ path=/usr/lib/postgresql/16/bin/postgres ; argv[]=postgres -D /srv }\n",
+		"export.service":    active + "TriggeredBy=export.timer\nRequiredBy=export.timer\nCPUQuotaPerSecUSec=100ms\n",
+		"haproxy.service":   active + unlimited,
+		"fapolicyd.service": active + unlimited + "CPUWeight=[not set]\n",
+		"snapd.service":     active + "TriggeredBy=snapd.socket\nCPUWeight=200\n",
+		"mirror.service":    active + unlimited + "Transient=yes\nCPUWeight=5\n",
+		"export.timer":      active,
+		"backup.timer":      active + "TimersCalendar={ OnCalendar=*-*-* *:15:00 ; next_elapse=(null) }\nTimersMonotonic={ OnUnitActiveUSec=1h 30min ; next_elapse=0 }\n",
+		"sync.service":      "ActiveState=inactive\nTriggeredBy=sync.timer\nRequiredBy=sync.timer\n",
+		"sync.timer":        active + "TimersMonotonic={ OnUnitInactiveUSec=1min 30s ; next_elapse=0 }\n",
+		"scan.service":      active + "TriggeredBy=scan.timer\n",
+		"scan.timer":        active + "TimersCalendar={ OnCalendar=*-*-* *:00/5:00 ; next_elapse=(null) }\n",
 	}
 	for _, tt := range []struct {
 		unit   string
@@ -71,6 +75,14 @@ func TestActions(t *testing.T) {
 		{"export.service", edit.Change{Op: edit.LimitCPU, Name: "10%"}, "has that limit", ""},
 		{"orders.service", limit, "seems to be a database", ""},
 		{"haproxy.service", limit, "a network service", ""},
+		{"fapolicyd.service", limit, "other processes may wait for it", ""},
+		{"fapolicyd.service", pause, "other processes may wait for it", ""},
+		{"fapolicyd.service", lower, "lower the CPU weight", "set-property --runtime -- fapolicyd.service CPUWeight=10"},
+		{"snapd.service", stop, "other processes may wait for it", ""},
+		{"snapd.service", lower, "snapd.service CPUWeight=200", "set-property --runtime -- snapd.service CPUWeight=10"},
+		{"mirror.service", stop, "could not be started again", ""},
+		{"mirror.service", pause, "--signal=CONT mirror.service", "kill --signal=STOP -- mirror.service"},
+		{"mirror.service", lower, "weight of only 5", ""},
 		{"*.service", stop, "not the name of a service", ""},
 	} {
 		node := systemd{units: units}

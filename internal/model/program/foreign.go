@@ -19,6 +19,9 @@ func IsOwnService(unit string) bool {
 	return strings.HasSuffix(unit, ".service") && !slices.ContainsFunc(systemUnits, isPrefix)
 }
 
+// LowCPUWeight is a tenth of systemd's default. A service with it yields to its neighbours, and still gets every idle cycle.
+const LowCPUWeight = "10"
+
 var uninterruptible = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres|patroni|kine|dqlite|mongod|ceph|gluster|drbd|iscsi|nfs|` +
 	`longhorn|portworx|minio|zfs|multipath|linstor|libvirt|qemu|vault|consul|redis|apt|dpkg|dnf|yum|unattended|packagekit|` +
 	`(?i:network)|netplan|dhclient|dhcpcd|resolv|dnsmasq|chrony|ntp|keepalived|haproxy|nginx|envoy|openvswitch|ovs|wg-quick|wireguard|` +
