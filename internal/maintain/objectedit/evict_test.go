@@ -69,25 +69,3 @@ func TestAnEvictionLosesNothing(t *testing.T) {
 		})
 	}
 }
-
-func TestOnlyAWorkloadThatLacksPodsRetries(t *testing.T) {
-	s := newServer(t)
-	const sets = "/apis/apps/v1/namespaces/shop/replicasets/"
-	s.put(sets+"short", parse(t, "{spec: {replicas: 2}, status: {replicas: 1}}"))
-	s.put(sets+"whole", parse(t, "{spec: {replicas: 2}, status: {replicas: 2}}"))
-	var patched []string
-	s.deny = func(r *http.Request) int {
-		if r.Method == http.MethodPatch {
-			patched = append(patched, path.Base(r.URL.Path))
-		}
-		return 0
-	}
-	retry, err := s.cluster.PlanRetry(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.want(s.runner.Perform(t.Context(), retry), "", "ReplicaSet shop/short")
-	if want := []string{"short", "short"}; !slices.Equal(patched, want) {
-		t.Errorf("got the patches %q, want %q", patched, want)
-	}
-}

@@ -1,0 +1,43 @@
+package objectedit
+
+import (
+	"net/http"
+	"path"
+	"slices"
+	"testing"
+)
+
+func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
+	const (
+		sets, jobs = "/apis/apps/v1/namespaces/shop/replicasets/", "/apis/batch/v1/namespaces/shop/jobs/"
+		rejected   = "conditions: [{type: ReplicaFailure, status: 'True'}]"
+	)
+	s := newServer(t)
+	s.put(sets+"rejected", parse(t, "{spec: {replicas: 2}, status: {replicas: 1, "+rejected+"}}"))
+	s.put(sets+"mutated", parse(t, "{spec: {replicas: 2}, status: {replicas: 1, "+rejected+"}}"))
+	s.put(sets+"starting", parse(t, "{spec: {replicas: 2}, status: {replicas: 1}}"))
+	s.put(sets+"whole", parse(t, "{spec: {replicas: 2}, status: {replicas: 2, "+rejected+"}}"))
+	s.put(jobs+"with-event", parse(t, "{metadata: {uid: a}}"))
+	s.put(jobs+"with-foreign-event", parse(t, "{metadata: {uid: b}}"))
+	s.put("/api/v1/events", parse(t, `{items: [{metadata: {namespace: shop}, involvedObject: {namespace: shop, uid: a}},
+		{metadata: {namespace: tenant}, involvedObject: {namespace: shop, uid: b}}]}`))
+	var patched []string
+	s.deny = func(r *http.Request) int {
+		name := path.Base(r.URL.Path)
+		if r.Method == http.MethodPatch && name == "mutated" {
+			s.objects[r.URL.Path]["spec"] = document{"template": "with a sidecar"}
+		}
+		if r.Method == http.MethodPatch && !r.URL.Query().Has("dryRun") {
+			patched = append(patched, name)
+		}
+		return 0
+	}
+	retry, err := s.cluster.PlanRetry(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.want(s.runner.Perform(t.Context(), retry), "", "ReplicaSet shop/rejected", "admission would change its spec")
+	if want := []string{"rejected", "rejected", "with-event", "with-event"}; !slices.Equal(patched, want) {
+		t.Errorf("got the patches %q, want %q", patched, want)
+	}
+}
