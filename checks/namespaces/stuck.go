@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/finalizer"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/internal/model/timeline"
 )
@@ -25,7 +26,7 @@ var Stuck = &checks.Check{
 	Title:     "no namespace is stuck Terminating",
 	Doc:       stuckDoc,
 	Observes:  condition.DeletionStuck,
-	Needs:     []collectors.Any{namespaces.Stuck, cluster.Clock},
+	Needs:     []collectors.Any{namespaces.Stuck, cluster.Clock, leases.Leases, leases.Where},
 	Remedies: []checks.Remedy{
 		{
 			Title: "read the namespace's conditions",
@@ -130,7 +131,7 @@ func report(p *checks.Pass, n namespaces.Terminating, g timeline.Grace) {
 		if n.InSpec {
 			editable = ""
 		}
-		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, n.Names...).Remedy(finalizer.Repairs(editable, n.Names...)...)
+		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, n.Names...).Remedy(finalizer.Repairs(finalizer.Running(p), editable, n.Names...)...)
 	}
 	if n.By == namespaces.Discovery || n.By == namespaces.Deletion {
 		for _, gv := range n.Names {

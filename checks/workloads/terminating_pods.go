@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/finalizer"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/leases"
 )
 
 //go:embed terminating_pods.md
@@ -22,7 +23,7 @@ var TerminatingPods = &checks.Check{
 	Title:     "no pod is stuck Terminating",
 	Doc:       terminatingPodsDoc,
 	Observes:  condition.PodsTerminating,
-	Needs:     []collectors.Any{controllers.Deleted},
+	Needs:     []collectors.Any{controllers.Deleted, leases.Leases, leases.Where},
 	Remedies: []checks.Remedy{
 		{Title: "show the pod and its node", Command: "kubectl -n {ns} get pod {obj} -o wide", Risk: checks.ReadOnly},
 		{
@@ -41,9 +42,9 @@ var TerminatingPods = &checks.Check{
 	},
 }
 
-func blameFinalizer(_ *checks.Pass, v *checks.Verdict, h controllers.Held) {
+func blameFinalizer(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	if h.Finalizer != "" {
 		namespace, _, _ := strings.Cut(h.Example, "/")
-		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer).OnlyRemedy(finalizer.Repairs(namespace, h.Finalizer)...)
+		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer).OnlyRemedy(finalizer.Repairs(finalizer.Running(p), namespace, h.Finalizer)...)
 	}
 }

@@ -95,6 +95,20 @@ func (h Homes) add(o objects.Object) {
 	}
 }
 
+// ReadyPods returns the pods that are ready, as sorted NAMESPACE/NAME. Namesakes are ready if one of them is.
+func (h Homes) ReadyPods() (ids []string) {
+	for name, p := range h.pods {
+		if !p.works {
+			continue
+		}
+		for _, namespace := range append([]string{p.namespace}, p.others...) {
+			ids = append(ids, namespace+"/"+name)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
 // made is the name of a pod of a Deployment: the hash of its template, and five
 // letters, both of an alphabet without vowels. No host is named so by chance.
 // Source: k8s.io/apimachinery, pkg/util/rand, SafeEncodeString.

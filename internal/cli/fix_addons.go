@@ -51,6 +51,10 @@ func (a *app) fixFinalizers() *cobra.Command {
 namespace itself, if they were deleted over a minute ago. This cannot be undone,
 and it skips the controller's cleanup. Kubernetes' own finalizers are refused.
 
+It refuses while the finalizer's controller is alive: a renewed Lease or a ready
+controller pod is named after the finalizer's domain, or the client that added
+the finalizer still updates the object. It needs list on all Leases and pods.
+
 ` + editExitCodes,
 		Example:           `  ktriage fix finalizers backup.example.com/cleanup -n staging`,
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -8,19 +8,48 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // mostRemoved is how many finalizers an operator can still judge at once.
 const mostRemoved = 4
 
+// Running returns what shows that controllers are alive. The check needs [leases.Leases] and [leases.Where].
+// It may lack either, because ktriage fix finalizers reads both again, and refuses without them.
+func Running(p *checks.Pass) addon.Running {
+	held, _ := checks.One(p, leases.Leases)
+	homes, _ := checks.One(p, leases.Where)
+	running := addon.Running{Pods: homes.ReadyPods()}
+	for _, l := range held.Leases {
+		if l.Fresh(held.At) {
+			running.Leases = append(running.Leases, l.ID())
+		}
+	}
+	return running
+}
+
 // Repairs returns those of the objects of a namespace that the finalizers hold. The removal has a command only for one namespace.
 // Kubernetes' own finalizers protect volumes that are in use and the order of deletion, so their removal is never suggested.
-func Repairs(namespace string, finalizers ...string) []checks.Remedy {
+// Nor is that of a finalizer whose controller is alive: its cleanup can take an hour, as for a cloud database.
+func Repairs(running addon.Running, namespace string, finalizers ...string) []checks.Remedy {
 	foreign := slices.DeleteFunc(slices.Clone(finalizers), edit.IsBuiltInFinalizer)
 	if len(foreign) == 0 && len(finalizers) > 0 {
 		title := "unblock what the finalizer " + checks.List(finalizers, 3) + " waits for, such as a pod that uses the volume"
 		return []checks.Remedy{{Title: title, Risk: checks.Disruptive}}
+	}
+	var waits []checks.Remedy
+	foreign = slices.DeleteFunc(foreign, func(name string) bool {
+		sign := running.SignOfLife(name)
+		if sign != "" && waits == nil {
+			title := "wait for the controller of the finalizer " + name + ", or correct the error in its log; " + sign + ", so it seems to be running"
+			waits = []checks.Remedy{{Title: title, Risk: checks.Disruptive}}
+		}
+		return sign != ""
+	})
+	if len(foreign) == 0 && waits != nil {
+		return waits
 	}
 	names := checks.List(foreign, mostRemoved)
 	removal := checks.Remedy{

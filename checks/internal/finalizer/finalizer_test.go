@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 func TestRemovalIsSuggestedOnlyForOthersFinalizers(t *testing.T) {
@@ -19,8 +20,10 @@ func TestRemovalIsSuggestedOnlyForOthersFinalizers(t *testing.T) {
 		{[]string{"service.kubernetes.io/load-balancer-cleanup"}, 0},
 		{[]string{"example.com/cleanup", "kubernetes.io/pvc-protection"}, 1},
 		{[]string{"example.com/cluster", "example.com/service"}, 2},
+		{[]string{"db.alive.io/cleanup"}, 0},
+		{[]string{"example.com/cleanup", "db.alive.io/cleanup"}, 1},
 	} {
-		repairs := Repairs("shop", tt.finalizers...)
+		repairs := Repairs(addon.Running{Leases: []string{"db/80807133.alive.io"}}, "shop", tt.finalizers...)
 		var got []string
 		if removal, ok := repairs[len(repairs)-1].Action.(*edit.Finalizers); ok {
 			got = removal.Names

@@ -24,6 +24,7 @@ const finalizerPatience = time.Minute
 var errFinalized = errors.New("an object is deleted with its last finalizer, and no finalizer can be added to an object that is being deleted")
 
 // PlanFinalizers plans to remove finalizers from objects that are being deleted. It never touches another object.
+// It refuses while the controller of one of the finalizers is alive.
 func (c *Cluster) PlanFinalizers(ctx context.Context, f *edit.Finalizers) (*Edit, error) {
 	if len(validation.IsDNS1123Label(f.Namespace)) > 0 {
 		return nil, usererr.Usagef("%q is not a valid name", f.Namespace)
@@ -56,6 +57,9 @@ func (c *Cluster) PlanFinalizers(ctx context.Context, f *edit.Finalizers) (*Edit
 	case len(planned) == 0:
 		return nil, fmt.Errorf("no object in namespace %s has waited for the finalizer %s for %s: %w",
 			f.Namespace, names, checks.Span(finalizerPatience), txn.ErrNoChange)
+	}
+	if err := c.checkControllersGone(ctx, f.Names); err != nil {
+		return nil, err
 	}
 	label := fmt.Sprintf("%s in namespace %s", checks.Count(len(planned), "deleted object"), f.Namespace)
 	return c.newEdit(label, note, planned...), nil
@@ -100,6 +104,9 @@ func (c *Cluster) planRelease(ctx context.Context, path string, finalizers []str
 	now, err := c.get(ctx, path)
 	if err != nil || now == nil || !isHeld(meta(now), finalizers) {
 		return nil, err
+	}
+	if manager := activeManager(meta(now), finalizers); manager != "" {
+		return nil, errAlive(checks.List(finalizers, 3), manager+" has added it, and is still updating the deleted object")
 	}
 	x := &object{Path: path, Before: bare(now), Released: true, uid: meta(now).GetUID(), wanted: bare(now)}
 	kept := slices.DeleteFunc(meta(now).GetFinalizers(), func(name string) bool { return slices.Contains(finalizers, name) })

@@ -32,13 +32,15 @@ type Directory []string
 // roles are the words in the names of Deployments that do work for others.
 var roles = []string{"provisioner", "csi", "inject", "cert", "controller", "operator", "manager", "webhook"}
 
+func isNamedLikeController(name string) bool {
+	return slices.ContainsFunc(roles, func(role string) bool { return strings.Contains(name, role) })
+}
+
 var everywhere = collectors.Target{Component: collectors.Controllers, Addr: "kube:"}
 
 // Deployments are the Deployments that are named like a controller.
 var Deployments = directoryOf("deployments", "the Deployments that are named like a controller, a provisioner or a CA injector",
-	func(o objects.Object) bool {
-		return slices.ContainsFunc(roles, func(role string) bool { return strings.Contains(o.GetName(), role) })
-	})
+	func(o objects.Object) bool { return isNamedLikeController(o.GetName()) })
 
 // DaemonSets are the cluster's DaemonSets.
 var DaemonSets = directoryOf("daemonsets", "the names of the DaemonSets, such as that of the network plugin",

@@ -33,3 +33,26 @@ func TestAFieldManagerLeadsToItsDeployment(t *testing.T) {
 		}
 	}
 }
+
+func TestSignsThatTheControllerOfAFinalizerIsAlive(t *testing.T) {
+	running := Running{
+		Leases: []string{"shop/80807133.example.com"},
+		Pods: []string{
+			"acme/web-1", "ack-system/ack-rds-controller-1", "argocd/argocd-application-controller-0", "flux-system/source-controller-1",
+			"kube-system/kube-controller-manager-cp-1",
+		},
+	}
+	for finalizer, want := range map[string]string{
+		"db.example.com/cleanup":                 "Lease shop/80807133.example.com is being renewed",
+		"finalizers.rds.services.k8s.aws":        "pod ack-system/ack-rds-controller-1 is ready",
+		"resources-finalizer.argocd.argoproj.io": "pod argocd/argocd-application-controller-0 is ready",
+		"finalizers.fluxcd.io":                   "pod flux-system/source-controller-1 is ready",
+		"acme.io/cleanup":                        "",
+		"controller.cattle.io/namespace-auth":    "",
+		"retired.example.org/archive":            "",
+	} {
+		if got := running.SignOfLife(finalizer); got != want {
+			t.Errorf("%s: got %q, want %q", finalizer, got, want)
+		}
+	}
+}

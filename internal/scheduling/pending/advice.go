@@ -174,8 +174,7 @@ func stuck(p *corev1.Pod) Change {
 	if len(p.Finalizers) == 0 {
 		return decide("get the kubelet of "+p.Spec.NodeName+" to terminate "+id).after("see why the pod does not stop", subject{ns: p.Namespace, name: p.Name}.describe())
 	}
-	finalizer := p.Finalizers[0]
-	return decide("remove the finalizer "+finalizer+" from "+id, Workload{Kind: "Pod", Namespace: p.Namespace, Name: p.Name}.
-		fix(edit.Change{Op: edit.Remove, Name: "metadata.finalizers[=" + finalizer + "]"})).
-		unless("the finalizer's controller can be started again")
+	// The check kcm-terminating-pods offers the removal, because it can tell whether that controller is alive.
+	return decide("get the controller that owns the finalizer "+p.Finalizers[0]+" to release "+id).
+		after("see whether that controller is alive", sh("ktriage doctor --only kcm-terminating-pods"))
 }
