@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/policy"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -95,10 +94,10 @@ func (x rejection) blame(v *checks.Verdict) *checks.Verdict {
 }
 
 // denial matches RBAC's message. Source: k8s.io/apiserver, pkg/endpoints/handlers/responsewriters/errors.go.
-var denial = lazyregexp.New(`User "([^"]+)" cannot ([a-z]+) resource "([a-z0-9-]+)(/[a-z]+)?" in API group "([a-z0-9.-]*)"(?: in the namespace "([a-z0-9-]+)")?`)
+var denial = lazyregexp.New(`User "([^"]+)" cannot ([a-z]+) resource "([a-z0-9-]+)(/[a-z]+)?" in API group "([a-z0-9.-]*)"`)
 
-// grant returns the narrowest permission that lets the request pass. Whoever may
-// create an Event can write its message, so that always needs a decision.
+// grant names the permission that lets the request pass. It has no command, because whoever may
+// create an Event can write its message, and so choose the user and the permission.
 func (x rejection) grant() checks.Remedy {
 	if principal.IsEverybody(principal.DeniedIn(x.message)) {
 		return checks.Remedy{Title: "give " + x.client + " valid credentials of its own", Risk: checks.Disruptive}
@@ -108,15 +107,10 @@ func (x rejection) grant() checks.Remedy {
 	if m == nil {
 		return r
 	}
-	user, verb, resource, namespace := m[1], m[2], m[3], m[6]
+	user, verb, resource := m[1], m[2], m[3]
 	if m[5] != "" {
 		resource += "." + m[5]
 	}
-	resource += m[4]
-	r.Title, r.If = "grant the missing permission", fmt.Sprintf("%s is meant to %s %s", user, verb, resource)
-	if _, account, ok := load.ServiceAccount(user); ok && namespace != "" && namespace == x.namespace && culprit.Plain(user, account) {
-		r.Command = fmt.Sprintf("kubectl -n %s create role %s --verb=%s --resource=%s && kubectl -n %[1]s create rolebinding %[2]s --role=%[2]s --user=%[5]s",
-			namespace, account+"-"+verb+"-"+m[3], verb, resource, user)
-	}
+	r.Title, r.If = "grant the missing permission", fmt.Sprintf("%s is meant to %s %s", user, verb, resource+m[4])
 	return r
 }

@@ -11,8 +11,8 @@ func TestNothingIsGrantedToEverybody(t *testing.T) {
 	} {
 		message := `User "` + user + `" cannot create resource "pods" in API group "" in the namespace "shop"`
 		got := rejection{client: "operator", namespace: "shop", message: message}.grant()
-		if strings.Contains(got.Title, "grant") != want || (got.Command != "") != want {
-			t.Errorf("%s: got %+v, want a grant: %v", user, got, want)
+		if strings.Contains(got.Title, "grant") != want || got.Command != "" {
+			t.Errorf("%s: got %+v, want a grant: %v, and never a command", user, got, want)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/load"
@@ -32,7 +33,7 @@ var WritesRejected = &checks.Check{
 	Title:     "no controller's writes are rejected repeatedly",
 	Doc:       writesRejectedDoc,
 	Observes:  condition.WritesRejected,
-	Needs:     []collectors.Any{controllers.RejectedWrites, controllers.CronJobs, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached, addon.Deployments},
+	Needs:     []collectors.Any{controllers.RejectedWrites, controllers.CronJobs, cluster.Clock, load.Attribution, apiserver.PolicyDenials, apiserver.HookCalls, apiserver.AdmissionManifests, webhooks.Policies, webhooks.Configured, cluster.HowReached, addon.Deployments, controllers.UnboundClaims, namespaces.PodSecurity},
 	Remedies: []checks.Remedy{{
 		Title:   "show the object's events",
 		Command: "kubectl -n {ns} get events --field-selector involvedObject.name={obj}",
@@ -129,8 +130,7 @@ func reportRejected(p *checks.Pass, w controllers.RejectedWrite) *checks.Verdict
 		"%s: %s rejected the write of %s for this %s %s", w.Reason, x.rejecter(), w.Controller, w.Kind, checks.Times(w.Count)).
 		About(subject.Object(w.Kind, w.Object)).Quoting(w.Message))
 	if w.Reason == "ProvisioningFailed" && w.Kind == "PersistentVolumeClaim" {
-		name, _, _ := strings.Cut(w.Controller, "_") // its pod and an ID follow
-		provisioner.Follow(p, v, name, w.Message)
+		provisioner.Follow(p, v, w.Object, w.Message)
 	}
 	return v
 }

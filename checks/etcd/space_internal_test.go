@@ -43,7 +43,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		shrink = "ktriage fix etcd-compact --aggressive\nktriage fix etcd-defrag --rule 'free>=16*MiB'"
 		raise  = "ktriage fix manifest etcd --set-flag quota-backend-bytes=2097152000"
 		disarm = "ktriage fix etcd-disarm"
-		stop   = "ktriage fix object deployment/scaler -n ops --set spec.replicas=0"
+		stop   = "ktriage fix object deployment/scaler -n ci --set spec.replicas=0"
 		prune  = "ktriage fix helm-history web -n shop"
 	)
 	flood := func(change func(*filling)) filling {
@@ -51,7 +51,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		d.now, d.mayStopWriter = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC), true
 		d.Source = &load.Source{
 			Namespace: "ci", Share: 1, Manager: "scaler", Since: d.now.Add(-30 * time.Minute), IsWriting: true,
-			Deployment: sample.Ref{Namespace: "ops", Name: "scaler"},
+			Deployment: sample.Ref{Namespace: "ci", Name: "scaler"},
 		}
 		return with(d, change)
 	}
@@ -84,11 +84,13 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"one member":                 {with(db(880, small), func(d *filling) { d.members = 1 }), "old revisions", []string{shrink + " --allow-single-member"}},
 		"an alarm over live objects": {with(db(890, helm("shop", "web", 800, 880)), alarm), "Helm", []string{prune, "ktriage fix etcd-nospace", raise, disarm}},
 		"a flood of Events": {flood(func(*filling) {}),
-			"scaler (probably Deployment ops/scaler) has created most of them in the last 30m, at about 29.0 MiB a minute",
+			"scaler (probably Deployment ci/scaler) has created most of them in the last 30m, at about 29.0 MiB a minute",
 			[]string{deleteEvents + " --namespaces ci", stop, raise, disarm, stop}},
 		"Events everywhere": {flood(func(d *filling) { d.Source = &load.Source{} }),
 			"compaction and defragmentation alone would free only about 30.0 MiB", []string{deleteEvents, raise, disarm}},
 		"the writer serves a webhook": {flood(func(d *filling) { d.mayStopWriter = false }), "scaler",
+			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},
+		"the writer is named like another namespace's Deployment": {flood(func(d *filling) { d.Source.Deployment.Namespace = "ops" }), "scaler",
 			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},
 		"the writer has a common name": {flood(func(d *filling) { d.Source.Manager = "manager" }), "manager",
 			[]string{deleteEvents + " --namespaces ci", "", raise, disarm, ""}},

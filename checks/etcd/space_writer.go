@@ -77,7 +77,8 @@ func (d filling) stopWriter() []checks.Remedy {
 		return d.stopOwner()
 	}
 	deployment := d.Source.Deployment
-	isOnlyNamesake := slices.Contains(commonManagers, d.Source.Manager)
+	// A client chooses its field manager's name, so a tenant could name the Deployment of another namespace.
+	isOnlyNamesake := slices.Contains(commonManagers, d.Source.Manager) || deployment.Namespace != d.Source.Namespace
 	if !d.mayStopWriter || isOnlyNamesake || deployment.Namespace == "kube-system" || !culprit.Plain(deployment.Namespace, deployment.Name) {
 		return []checks.Remedy{{
 			Title: "correct or stop the client " + d.Source.Manager + ", or etcd fills up again",

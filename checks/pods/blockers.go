@@ -18,8 +18,7 @@ type blocker struct {
 	cause condition.Kind // empty if the object's own reason is unknown
 	class string         // the StorageClass that is missing
 	node  string         // on which it is
-	// provisioner is the one that has been asked for the volume of a claim.
-	provisioner string
+	claim string         // that has no volume, as NAMESPACE/NAME
 }
 
 func exampleOf(p *checks.Pass, g pods.Group) pods.Waiter {
@@ -60,7 +59,7 @@ func claimOf(p *checks.Pass, w pods.Waiter) blocker {
 	unbound, _ := checks.One(p, controllers.ComparedClaims) // without it, the scheduler's message stands alone
 	for _, name := range w.Mounts {
 		if claim, ok := unbound[w.Namespace+"/"+name]; ok {
-			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why), provisioner: claim.Provisioner}
+			b := blocker{text: fmt.Sprintf("PersistentVolumeClaim %s/%s: %s", w.Namespace, name, claim.Why), claim: w.Namespace + "/" + name}
 			if claim.ClassMissing {
 				b.cause = condition.StorageClassMissing
 				b.class = claim.Class

@@ -24,7 +24,7 @@ func unprovisioned(p *checks.Pass) (reported []string) {
 		return !waits
 	})
 	for _, g := range pending.Groups(in) {
-		_, volume, _ := pods.Makes(in.Volumes, g.Pod())
+		claim, volume, _ := pods.Makes(in.Volumes, g.Pod())
 		if g.Turn != pending.Volume || g.Blocker == nil || slices.Contains(reported, volume.By) {
 			continue
 		}
@@ -42,7 +42,7 @@ func unprovisioned(p *checks.Pass) (reported []string) {
 		for _, w := range g.Workloads {
 			v.With(condition.Owner, w.String())
 		}
-		provisioner.Follow(p, v, volume.By, volume.Told.Message)
+		provisioner.Follow(p, v, g.Pod().Namespace+"/"+claim, volume.Told.Message)
 		g.Waiters().Cover(graceOf(wait, brief).Apply(v))
 	}
 	return reported

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
@@ -43,7 +44,7 @@ var Unschedulable = &checks.Check{
 	Needs: []collectors.Any{
 		pods.Pending, pods.Waiting, placement.Seen, cluster.Instances, scheduler.Pending, scheduler.Elected.Leads,
 		leases.Leases, nodes.Taints, cluster.WhatKind, nodes.Conditions, controllers.ComparedClaims, controllers.QuotaNumbers, controllers.TerminatingOn,
-		controllers.Preemptors, pods.ScaleUps, pods.LateTrails, pods.Volumes, addon.Deployments,
+		controllers.Preemptors, pods.ScaleUps, pods.LateTrails, pods.Volumes, addon.Deployments, controllers.UnboundClaims, namespaces.PodSecurity,
 	},
 	Remedies: []checks.Remedy{
 		{
@@ -156,8 +157,8 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 	if waits != "" {
 		v.Saw(leases.Leases, "nodes may be added by", waits, "", "")
 	}
-	if behind.provisioner != "" {
-		provisioner.Follow(p, v, behind.provisioner, "")
+	if behind.claim != "" {
+		provisioner.Follow(p, v, behind.claim, "")
 	}
 	behind.annotate(v, !slices.ContainsFunc(groups[1:], func(g pods.Group) bool { return !waitersOf(g).Chronic() }))
 	if exampleOf(p, groups[0]).Said.LacksClaim() {

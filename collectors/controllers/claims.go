@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	csitranslation "k8s.io/csi-translation-lib"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
@@ -82,7 +83,8 @@ type UnboundClaim struct {
 	ClassMissing bool
 	Class        string // set if it is missing
 	Compared     bool   // Why is about the nearest volume
-	// Provisioner is the one that has been asked for the volume, if any.
+	// Provisioner is that of the claim's StorageClass, if a provisioner has been asked for the volume.
+	// The claim's annotation names one too, but the claim's owner can write that.
 	Provisioner string
 
 	static *corev1.PersistentVolumeClaim // set if only an existing volume can bind to it
@@ -94,7 +96,7 @@ func (c *claims) unbound(o *corev1.PersistentVolumeClaim) UnboundClaim {
 	class := o.Spec.StorageClassName
 	switch asked := cmp.Or(o.Annotations[provisioner], o.Annotations[provisionerBefore]); {
 	case asked != "" && asked != noProvisioner:
-		return UnboundClaim{Why: "no volume from the provisioner " + asked + " yet", Provisioner: asked}
+		return UnboundClaim{Why: "no volume from the provisioner " + asked + " yet", Provisioner: c.provisionerOf(class)}
 	case o.Spec.VolumeName != "":
 		return UnboundClaim{Why: "its PersistentVolume " + o.Spec.VolumeName + " is missing, taken or does not match", static: o}
 	case class == nil:
@@ -107,6 +109,18 @@ func (c *claims) unbound(o *corev1.PersistentVolumeClaim) UnboundClaim {
 		return UnboundClaim{Why: "the StorageClass " + *class + " does not exist", ClassMissing: true, Class: *class}
 	}
 	return UnboundClaim{Why: "no volume of StorageClass " + *class + " yet"}
+}
+
+// provisionerOf returns the provisioner of a class, or "" if the class is unknown. A CSI driver stands in for an in-tree plugin.
+func (c *claims) provisionerOf(class *string) string {
+	if class == nil {
+		return ""
+	}
+	name := c.classes[*class].Provisioner
+	if driver, err := csitranslation.New().GetCSINameFromInTreeName(name); err == nil {
+		return driver
+	}
+	return name
 }
 
 // UnboundClaims are the Pending claims of any age, by "namespace/name", except

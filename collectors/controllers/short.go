@@ -13,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/kube"
 )
@@ -187,11 +188,12 @@ var RefusedPods = &collectors.Fact[[]RefusedPod]{
 		return collectors.Folder[[]RefusedPod]{
 			Add: func(_ int, o objects.Object) {
 				e := o.(*corev1.Event)
-				key := e.InvolvedObject.Kind + " " + e.InvolvedObject.Namespace + "/" + e.InvolvedObject.Name
+				about := events.Subject(e)
+				key := about.Kind + " " + about.Namespace + "/" + about.Name
 				if e.Reason != "FailedCreate" || !who[key] { // loose evidence holds others too
 					return
 				}
-				x := RefusedPod{Kind: e.InvolvedObject.Kind, Namespace: e.InvolvedObject.Namespace, Name: e.InvolvedObject.Name,
+				x := RefusedPod{Kind: about.Kind, Namespace: about.Namespace, Name: about.Name,
 					Message: collectors.OneLine(e.Message, maxRefusal), Last: e.LastTimestamp.Time, Count: max(1, e.Count)}
 				if e.Series != nil {
 					x.Last, x.Count = e.Series.LastObservedTime.Time, e.Series.Count

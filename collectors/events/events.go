@@ -41,6 +41,16 @@ func Last(e *corev1.Event) time.Time {
 	return t
 }
 
+// Subject returns the object that an Event is about. The API server lets an Event with an eventTime name an object of any
+// namespace. A tenant could then speak for another, so the Event's own namespace counts.
+func Subject(e *corev1.Event) corev1.ObjectReference {
+	about := e.InvolvedObject
+	if e.Namespace != "" && about.Namespace != "" {
+		about.Namespace = e.Namespace
+	}
+	return about
+}
+
 // Matches reports whether an Event is meant. One without any time is not.
 func (f Filter) Matches(e *corev1.Event) bool {
 	last := Last(e)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
@@ -66,7 +67,7 @@ func starts(id, doc string, due func(Waiters, Waiter) bool) *collectors.Fact[map
 			return collectors.Folder[map[string]Told]{
 				Add: func(_ int, o objects.Object) {
 					e := o.(*corev1.Event)
-					id := e.InvolvedObject.Namespace + "/" + e.InvolvedObject.Name
+					id := events.Subject(e).Namespace + "/" + e.InvolvedObject.Name
 					uid, ok := waits[id]
 					if !ok || e.InvolvedObject.Kind != "Pod" || e.Reason == "FailedScheduling" || uid != "" && e.InvolvedObject.UID != "" && uid != string(e.InvolvedObject.UID) {
 						return

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -77,8 +78,8 @@ var ScaleUps = &collectors.Fact[Trail]{
 
 // AddsNode reports whether an autoscaler's latest event about a pod announces a node.
 func (t Trail) AddsNode(pod string) bool {
-	events := t.Pods[pod]
-	return len(events) > 0 && (events[0].Reason == "TriggeredScaleUp" || events[0].Reason == "Nominated")
+	told := t.Pods[pod]
+	return len(told) > 0 && (told[0].Reason == "TriggeredScaleUp" || told[0].Reason == "Nominated")
 }
 
 // AddsAnyNode reports whether an autoscaler announces a node for any pod. Other pods that will fit on that node get no event.
@@ -131,7 +132,7 @@ func foldTrail(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Tr
 	return collectors.Folder[Trail]{
 		Add: func(_ int, o objects.Object) {
 			e := o.(*corev1.Event)
-			ref, warning := e.InvolvedObject, e.Type == corev1.EventTypeWarning
+			ref, warning := events.Subject(e), e.Type == corev1.EventTypeWarning
 			id := ref.Namespace + "/" + ref.Name
 			switch strings.ToLower(ref.Kind) {
 			case "pod":

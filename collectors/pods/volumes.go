@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
 )
 
@@ -71,7 +72,7 @@ var Volumes = &collectors.Fact[map[string]Making]{
 						out[id] = Making{Node: node, By: cmp.Or(o.Annotations[provisioner], o.Annotations[provisionerBefore])}
 					}
 				case *corev1.Event:
-					id := o.InvolvedObject.Namespace + "/" + o.InvolvedObject.Name
+					id := events.Subject(o).Namespace + "/" + o.InvolvedObject.Name
 					if !wanted[id] || o.InvolvedObject.Kind != "PersistentVolumeClaim" || o.Type != corev1.EventTypeWarning {
 						return
 					}

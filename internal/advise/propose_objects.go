@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -94,7 +95,7 @@ func (p planner) tracedObjects() []linkedDrift {
 	var traced drift.List
 	for _, o := range p.run.Origins[diagnose.Hop{Check: p.problem.Root.Check, Target: p.problem.Root.Target}] {
 		fitsCommand := isPlain(o.Name) && (o.Namespace == "" || isPlain(o.Namespace))
-		if fitsCommand && !p.isBystander(o) {
+		if fitsCommand && !p.isBystander(o) && !p.isOnlyNamedByEvents(o) {
 			traced = append(traced, drift.OfOrigin(o))
 		}
 	}
@@ -108,6 +109,22 @@ func (p planner) isBystander(o origin.Origin) bool {
 	isWebhooks := func(kind string) bool { return strings.HasSuffix(kind, "WebhookConfiguration") }
 	isSubject := o.Kind == string(subject.Kind) && o.Name == subject.Name
 	return isWebhooks(o.Kind) && isWebhooks(string(subject.Kind)) && !isSubject
+}
+
+// isOnlyNamedByEvents reports whether an origin is a webhook or a policy that nothing but Events ties to the problem.
+// A tenant can write an Event with any message and any time, and must not choose the admission control to remove.
+func (p planner) isOnlyNamedByEvents(o origin.Origin) bool {
+	isAdmission := strings.HasSuffix(o.Kind, "WebhookConfiguration") || strings.Contains(o.Kind, "AdmissionPolicy")
+	restsOnEvents := func(f checks.Finding) bool {
+		return slices.ContainsFunc(f.Evidence, func(e checks.Evidence) bool {
+			return e.Fact == controllers.RefusedPods.Name() || e.Fact == controllers.RejectedWrites.Name()
+		})
+	}
+	confirms := func(f checks.Finding) bool {
+		namesSome := len(f.Values(condition.Webhook))+len(f.Values(condition.Policy)) > 0
+		return namesSome && !restsOnEvents(f)
+	}
+	return isAdmission && restsOnEvents(p.problem.Root) && !slices.ContainsFunc(p.problem.Findings(), confirms)
 }
 
 // holdsWork reports whether the subject is about work that an origin's change of a rule can reject or delay.

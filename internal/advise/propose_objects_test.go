@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
@@ -55,6 +56,35 @@ func TestARecentChangeIsTakenBackFirst(t *testing.T) {
 		newPlanner(run, diagnose.Problem{Root: root}).proposeObjectRevert(r)
 		if got := r.steps[0].Line.Text; !strings.HasSuffix(got, tt.want) {
 			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
+
+func TestAnEventAloneRemovesNoAdmissionControl(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	rejected := func(fact collectors.Any) checks.Finding {
+		f := checks.Finding{Status: checks.Critical, Marks: []string{condition.Webhook.Mark("a.example.com")}, Evidence: []checks.Evidence{{Fact: fact.Name()}}}
+		f.Observation.Kind = condition.PodsRejected
+		return f
+	}
+	event, status := rejected(controllers.RefusedPods), rejected(controllers.Refused)
+	for _, kind := range []string{"ValidatingWebhookConfiguration", policyBinding} {
+		for name, tt := range map[string]struct {
+			problem diagnose.Problem
+			want    bool
+		}{
+			"an Event about pods":          {diagnose.Problem{Root: event}, false},
+			"an Event about another write": {diagnose.Problem{Root: rejected(controllers.RejectedWrites)}, false},
+			"the status of a ReplicaSet":   {diagnose.Problem{Root: status}, true},
+			"both":                         {diagnose.Problem{Root: event, Siblings: []checks.Finding{status}}, true},
+		} {
+			created := origin.Origin{Kind: kind, Name: "a", Action: origin.Created, Time: now.Add(-time.Minute)}
+			r := newRanking(nil, nil)
+			newPlanner(Run{Snapshot: snapshot, Origins: map[diagnose.Hop][]origin.Origin{{}: {created}}}, tt.problem).proposeObjectRevert(r)
+			if got := len(r.steps) > 0; got != tt.want {
+				t.Errorf("%s, %s: got a repair: %v, want %v", kind, name, got, tt.want)
+			}
 		}
 	}
 }

@@ -7,24 +7,37 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/addon"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// rejectedPod matches the error of Pod Security admission. Source: k8s.io/pod-security-admission, admission/admission.go.
-var rejectedPod = lazyregexp.New(`is forbidden: violates PodSecurity "(baseline|restricted):`)
+// rejectedPod is in the error of Pod Security admission. Source: k8s.io/pod-security-admission, admission/admission.go.
+const rejectedPod = "is forbidden: violates PodSecurity "
 
-// Follow records the provisioner and its Deployment. message is the provisioner's error, and may be empty.
-// The check needs [addon.Deployments].
-func Follow(p *checks.Pass, v *checks.Verdict, provisioner, message string) {
-	deployments, _ := checks.One(p, addon.Deployments) // without it, only a Lease leads to the provisioner
+// Follow records the provisioner of a claim, given as NAMESPACE/NAME, and its Deployment. message is the provisioner's error,
+// and may be empty. A tenant can write that Event, so the claim's StorageClass alone says who the provisioner is.
+// The check needs [controllers.UnboundClaims], [addon.Deployments] and [namespaces.PodSecurity].
+func Follow(p *checks.Pass, v *checks.Verdict, claim, message string) {
+	claims, _ := checks.One(p, controllers.UnboundClaims) // without it, the finding stays with the claim
+	deployments, _ := checks.One(p, addon.Deployments)    // without it, only a Lease leads to the provisioner
+	provisioner := claims[claim].Provisioner
 	deployment := deployments.OfProvisioner(provisioner)
 	v.With(addon.Provisioner, provisioner).With(addon.Deployment, deployment)
-	if m := rejectedPod().FindStringSubmatch(message); m != nil && deployment != "" {
-		blamePodSecurity(v, deployment, m[1])
+	if !strings.Contains(message, rejectedPod) || !mountsHostPath(provisioner) {
+		return
+	}
+	levels, _ := checks.One(p, namespaces.PodSecurity) // without them, nothing proves the rejection
+	namespace, _, _ := strings.Cut(deployment, "/")
+	if level := levels[namespace]; level == "baseline" || level == "restricted" {
+		blamePodSecurity(v, deployment, level)
 	}
 }
+
+// mountsHostPath reports whether a provisioner is known to start pods with a hostPath volume, which the level baseline rejects.
+// Rancher's is rancher.io/local-path, or cluster.local/local-path-provisioner if Helm has installed it.
+func mountsHostPath(provisioner string) bool { return strings.Contains(provisioner, "local-path") }
 
 // blamePodSecurity handles a provisioner that starts a pod in its own namespace to create each volume.
 // Such a pod needs a hostPath volume, so it cannot be made to comply.
@@ -36,6 +49,10 @@ func blamePodSecurity(v *checks.Verdict, deployment, level string) {
 		With(addon.Faulty, "Deployment "+deployment)
 	v.Remedies = nil
 	v.OnlyRemedy(checks.Remedy{
+		Title: "exempt only the ServiceAccount of Deployment " + deployment + ", under exemptions.usernames in the API server's PodSecurity configuration",
+		If:    "you can configure the API server",
+		Risk:  checks.Disruptive,
+	}, checks.Remedy{
 		Title: "allow privileged pods in namespace " + namespace,
 		If:    "that namespace has only workloads that you trust, such as this provisioner",
 		Action: &edit.Object{Resource: "namespace", Name: namespace, Changes: []edit.Change{

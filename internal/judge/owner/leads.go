@@ -189,31 +189,18 @@ func leadOfLease(s *collectors.Snapshot, l leases.Lease, now time.Time) operator
 	lead := operator.Lead{Namespace: l.Namespace, Lease: l.Name, Holder: l.Host(), IsRenewed: l.Fresh(now), Acquired: l.Acquired, Since: l.Renewed}
 	homes, _ := leases.Where.One(s)
 	// A pod such as postgres-0 in another namespace is more likely a namesake than the holder.
-	if namespace, pod, ok := strings.Cut(homes.Of(l).Pod, "/"); ok && (namespace == l.Namespace || operator.HasRandomName(pod)) {
+	// A tenant can write any holder into a Lease of its own, so only a Lease of kube-system leads to another namespace.
+	namespace, pod, ok := strings.Cut(homes.Of(l).Pod, "/")
+	if ok && (namespace == l.Namespace || (l.Namespace == "kube-system" && operator.HasRandomName(pod))) {
 		lead.Namespace, lead.Holder, lead.HolderIsPod = namespace, pod, true
 	}
 	return lead
 }
 
-// leaseOfDomain returns the only Lease that is named after the domain of a finalizer or a scheduling gate. For example, Kubebuilder
-// gives the operator with the finalizer db.example.com/cleanup a Lease such as 80807133.example.com.
+// leaseOfDomain returns the only Lease that is named after the domain of a finalizer or a scheduling gate.
 func leaseOfDomain(all []leases.Lease, names []string) (leases.Lease, bool) {
 	for _, name := range names {
-		host, _, _ := strings.Cut(name, "/")
-		labels := strings.Split(host, ".")
-		if len(labels) < 2 {
-			continue
-		}
-		organization, domain := labels[len(labels)-2], strings.Join(labels[len(labels)-2:], ".")
-		if organization == "x-k8s" && len(labels) > 2 { // each project of Kubernetes has a subdomain
-			organization, domain = labels[len(labels)-3], strings.Join(labels[len(labels)-3:], ".")
-		}
-		if slices.Contains([]string{"kubernetes", "k8s", "x-k8s"}, organization) {
-			continue
-		}
-		named := slices.DeleteFunc(slices.Clone(all), func(l leases.Lease) bool {
-			return !strings.HasSuffix("."+l.Name, "."+domain) && !strings.HasPrefix(l.Name+"-", organization+"-")
-		})
+		named := slices.DeleteFunc(slices.Clone(all), func(l leases.Lease) bool { return !addon.IsLeaseOf(l.Name, name) })
 		if len(named) == 1 {
 			return named[0], true
 		}
