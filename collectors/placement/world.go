@@ -2,6 +2,7 @@ package placement
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 
 // A World is what a scheduler sees of the cluster.
@@ -253,7 +255,8 @@ func (w *World) add(o objects.Object) {
 	case *corev1.Node:
 		x := *o
 		x.ManagedFields = closingWrites(o)
-		x.Annotations = nil
+		x.Annotations = maps.Clone(o.Annotations)
+		maps.DeleteFunc(x.Annotations, func(key, _ string) bool { return !allowlist.KeepsAnnotation(key) })
 		if v := objects.ViewOf(o); v != objects.Whole {
 			objects.SetView(&x, v)
 		}
@@ -301,12 +304,12 @@ func (w *World) add(o objects.Object) {
 	}
 }
 
-// closingWrites returns the entries of managedFields that tell when a node was cordoned or tainted.
+// closingWrites returns the entries of managedFields that tell when and by whom a node was cordoned or tainted.
 // objects.Strip leaves a field set in no other entry.
 func closingWrites(node *corev1.Node) (entries []metav1.ManagedFieldsEntry) {
 	for _, entry := range node.ManagedFields {
 		if entry.FieldsV1 != nil {
-			kept := metav1.ManagedFieldsEntry{Time: entry.Time.DeepCopy(), FieldsV1: entry.FieldsV1.DeepCopy()}
+			kept := metav1.ManagedFieldsEntry{Manager: entry.Manager, Time: entry.Time.DeepCopy(), FieldsV1: entry.FieldsV1.DeepCopy()}
 			entries = append(entries, kept)
 		}
 	}

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -99,6 +101,21 @@ func (p planner) rejectGuess(r *ranking) {
 	if step, applies := p.subject.Step(list); applies {
 		r.propose(advice.Grounds{Basis: advice.SeveralChanges}, step)
 	}
+}
+
+// rejectReopening rejects the revert of a cordon or a taint while the program that has closed the node is at work.
+func (p planner) rejectReopening(r *ranking) {
+	held := sync.OnceValue(func() map[string]placement.Hold {
+		world, _ := placement.Seen.One(p.run.Snapshot)
+		return world.HeldNodes()
+	})
+	reopens := func(c edit.Change) bool {
+		return c.Op == edit.Remove && (c.Name == "spec.unschedulable" || strings.HasPrefix(c.Name, "spec.taints"))
+	}
+	r.reject("the program that has closed the node is still at work", func(s advice.Step) bool {
+		o, isObject := s.Action.(*edit.Object)
+		return isObject && o.Resource == "node" && slices.ContainsFunc(o.Changes, reopens) && p.run.Snapshot != nil && held()[o.Name].Name != ""
+	})
 }
 
 // rejectDangerous rejects the dangerous steps with their further parts, unless the cause is confirmed and present.

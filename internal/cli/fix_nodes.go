@@ -15,6 +15,7 @@ func (a *app) fixNodes() *cobra.Command {
 		Short: "Make the same change to several Node objects",
 		Long: `Edit several Node objects as ktriage fix object edits one. A node that has the
 change already is left out. One ktriage fix undo restores all of them.
+It does not reopen a node that a running program, such as kured, has closed.
 
 ` + editExitCodes,
 		Example: `  ktriage fix nodes w-1 w-2 --remove spec.unschedulable

@@ -34,10 +34,6 @@ var taintFixes = map[string]string{
 	"node.cloudprovider.kubernetes.io/shutdown":      "start the machine of %s",
 	"node.cluster.x-k8s.io/uninitialized":            "get Cluster API to initialize %s",
 	"karpenter.sh/unregistered":                      "get Karpenter to register %s",
-	"karpenter.sh/disrupted":                         replace,
-	"karpenter.sh/disruption":                        replace, // before Karpenter 1.0
-	"ToBeDeletedByClusterAutoscaler":                 replace,
-	"cloud.google.com/impending-node-termination":    terminate,
 	"cni.istio.io/not-ready":                         startAgent,
 }
 
@@ -47,7 +43,7 @@ func IsManagedTaint(key string) bool { return fixOfTaint(key) != "" }
 
 // IsAutoscalerTaint reports whether a node autoscaler sets the taint with that key while it adds or removes the node.
 func IsAutoscalerTaint(key string) bool {
-	return taintFixes[key] == replace || key == "karpenter.sh/unregistered"
+	return purposeOfTaint(key) == ScaleDown || key == "karpenter.sh/unregistered"
 }
 
 // IsControlPlaneTaint reports whether the taint with that key reserves a node for the control plane.
@@ -63,13 +59,18 @@ func TaintFix(key, node string) string { return fmt.Sprintf(fixOfTaint(key), nod
 var taintFamilies = map[string]string{
 	"readiness.k8s.io/": "fix the node condition that a NodeReadinessRule requires of %s",
 	"startup-taint.cluster-autoscaler.kubernetes.io/": startAgent,
-	"aws-node-termination-handler/":                   terminate,
 }
 
 func fixOfTaint(key string) string {
 	domain, name, _ := strings.Cut(key, "/")
 	if name == "agent-not-ready" { // Cilium and the EBS and EFS CSI drivers
 		return startAgent
+	}
+	switch purposeOfTaint(key) {
+	case ScaleDown:
+		return replace
+	case Termination:
+		return terminate
 	}
 	return cmp.Or(taintFixes[key], taintFamilies[domain+"/"])
 }

@@ -2,6 +2,7 @@ package objectedit
 
 import (
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/edit"
 )
@@ -29,4 +30,32 @@ func TestOneEditUncordonsSeveralNodes(t *testing.T) {
 	s.wantField(nodes+"a", "spec.unschedulable", true)
 	s.wantField(nodes+"b", "spec.unschedulable", nil)
 	s.wantField(nodes+"c", "spec.unschedulable", true)
+}
+
+func TestANodeStaysClosedWhileItsCloserRuns(t *testing.T) {
+	const blocking = "{items: [{metadata: {namespace: shop, name: web}, spec: {selector: {}}}]}"
+	for name, tt := range map[string]struct {
+		manager, pod, budgets string
+		age                   time.Duration
+		refusal               string
+	}{
+		"a person has cordoned it":        {manager: "kubectl", pod: "name: kured-x7k2p"},
+		"kured runs":                      {manager: "kured", pod: "name: kured-x7k2p", budgets: blocking, age: time.Hour, refusal: "kured has closed it for its reboot"},
+		"kured may have ordered a reboot": {manager: "kured", pod: "name: web", budgets: "{}", refusal: "kured has closed it"},
+		"kured went during its drain":     {manager: "kured", pod: "name: web", budgets: blocking},
+		"the budgets cannot be listed":    {manager: "kured", pod: "name: web", refusal: "cannot tell"},
+		"the Job of an upgrade runs":      {manager: "kubectl", pod: "name: apply, labels: {upgrade.cattle.io/node: a}", refusal: "system-upgrade-controller has closed it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newServer(t)
+			s.put("/api/v1/nodes/a", parse(t, "{kind: Node, spec: {unschedulable: true, providerID: a}, metadata: {managedFields: [{manager: "+tt.manager+
+				", time: '"+time.Now().Add(-tt.age).UTC().Format(time.RFC3339)+"', fieldsV1: {'f:spec': {'f:unschedulable': {}}}}]}}"))
+			s.objects[shopPods+"p"] = parse(t, "{metadata: {namespace: shop, "+tt.pod+"}, spec: {nodeName: a}}")
+			if tt.budgets != "" {
+				s.put("/apis/policy/v1/poddisruptionbudgets", parse(t, tt.budgets))
+			}
+			_, err := s.cluster.PlanNodes(t.Context(), &edit.Nodes{Names: []string{"a"}, Changes: []edit.Change{{Op: edit.Remove, Name: "spec.unschedulable"}}})
+			s.want(err, tt.refusal)
+		})
+	}
 }

@@ -100,7 +100,9 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	case edit.CopyFrom:
 		note, err = c.createCopy(ctx, r, x, o.Name, changes[0].Name)
 	default:
-		err = c.change(ctx, x, changes, o.Revert != nil)
+		if err = c.change(ctx, x, changes, o.Revert != nil); err == nil && r.Kind == "Node" {
+			err = c.checkNotHeld(ctx, now, x.After)
+		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", label, err)

@@ -2,6 +2,7 @@ package pending
 
 import (
 	"bytes"
+	"fmt"
 	"reflect"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
@@ -35,10 +37,12 @@ const (
 type nodeEditor struct {
 	nodes     []*corev1.Node
 	isCluster bool
+	// held are the nodes that a program has closed, and is still working on.
+	held map[string]placement.Hold
 }
 
 func (g *grouper) nodeEditor() nodeEditor {
-	editor := nodeEditor{isCluster: g.in.IsCluster}
+	editor := nodeEditor{isCluster: g.in.IsCluster, held: g.held}
 	if g.in.World != nil {
 		editor.nodes = g.in.World.SeenNodes
 	}
@@ -227,17 +231,17 @@ func (x Group) closedAlike(e fit.Edit) (names []string, isTimed bool) {
 		}
 	}
 	isLeftOut := func(node *corev1.Node) bool { return !isWanted[node.Name] || !isClosed(node) }
-	names, isTimed = closedAtOnce(slices.DeleteFunc(slices.Clone(x.nodeEditor.nodes), isLeftOut), field, x.Since)
+	names, isTimed = x.nodeEditor.closedAtOnce(slices.DeleteFunc(slices.Clone(x.nodeEditor.nodes), isLeftOut), field, x.Since)
 	slices.Sort(names)
 	return names, isTimed
 }
 
 // closedAtOnce is the rule for which nodes a plan may reopen: those that the latest operation on a field has closed.
-// It leaves out a node that is failing or being removed, and one whose time is unknown. It also leaves out one that was
+// It leaves out a node that must stay closed, and one whose time is unknown. It also leaves out one that was
 // closed long before the others, or long before the pods began to wait.
 // If no node's time is known, it leaves out only the first sort, and isTimed is false.
-func closedAtOnce(nodes []*corev1.Node, field string, waitingSince time.Time) (names []string, isTimed bool) {
-	nodes = slices.DeleteFunc(slices.Clone(nodes), isLeaving)
+func (e nodeEditor) closedAtOnce(nodes []*corev1.Node, field string, waitingSince time.Time) (names []string, isTimed bool) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), e.staysClosed)
 	var newest time.Time
 	for _, node := range nodes {
 		if at := lastWritten(node, field); at.After(newest) {
@@ -253,6 +257,42 @@ func closedAtOnce(nodes []*corev1.Node, field string, waitingSince time.Time) (n
 		}
 	}
 	return names, !newest.IsZero()
+}
+
+// staysClosed reports whether a node is failing, is being removed, or is held by the program that has closed it.
+func (e nodeEditor) staysClosed(node *corev1.Node) bool {
+	return e.isHeld(node.Name) || isLeaving(node)
+}
+
+func (e nodeEditor) isHeld(node string) bool { return e.held[node].Name != "" }
+
+// await returns the change for pods that need some nodes, if one of those is held.
+func (e nodeEditor) await(names []string) (Change, bool) {
+	i := slices.IndexFunc(names, e.isHeld)
+	if i < 0 {
+		return Change{}, false
+	}
+	name, hold := names[i], e.held[names[i]]
+	summary := fmt.Sprintf("wait for %s to finish the %s of node %s, and do not reopen the node", hold.Name, hold.Purpose, name)
+	switch {
+	case hold.Budget != "":
+		summary += "; PodDisruptionBudget " + hold.Budget + " blocks the drain, so add a node for its pods, or relax it"
+	case !hold.Purpose.EndsByItself():
+		summary += "; add a node if the pods cannot wait"
+	}
+	c := decide(summary).after("see the conditions and Events of node "+name, sh("kubectl describe node %s", name))
+	c.restores = true
+	return c, true
+}
+
+// reopened returns the nodes that a change uncordons or untaints.
+func reopened(c fit.Change) (names []string) {
+	for _, e := range c.Edits {
+		if e.Kind == fit.Uncordon || e.Kind == fit.RemoveTaint {
+			names = append(names, e.Object.Name)
+		}
+	}
+	return names
 }
 
 // isLeaving reports whether a node is failing or being removed.

@@ -180,6 +180,24 @@ func TestNoPlanReopensANodeThatWasClosedLongAgo(t *testing.T) {
 	}
 }
 
+func TestANodeIsNotReopenedDuringItsReboot(t *testing.T) {
+	rebooting := func() *corev1.Node {
+		node := cordonedNode("a", 0)
+		node.ManagedFields[0].Manager = "kured"
+		return node
+	}
+	alone := clusterWith(new(corev1.Pod), rebooting())
+	if steps, _ := alone.Reopening(); len(steps) > 0 || len(alone.Changes) != 1 || !strings.HasPrefix(alone.Changes[0].Summary, "wait for kured") {
+		t.Errorf("got %+v and %+v, want only to wait", alone.Changes, steps)
+	}
+	changes := clusterWith(new(corev1.Pod), rebooting(), cordonedNode("b", 0)).Changes
+	want := []string{"ktriage fix object node/b --remove spec.unschedulable"}
+	reopensHeld := func(c Change) bool { return strings.Contains(c.Summary, "node a") }
+	if !slices.Equal(changes[0].Commands, want) || slices.ContainsFunc(changes, reopensHeld) {
+		t.Errorf("beside a node that a person has cordoned: got %+v, want %q", changes, want)
+	}
+}
+
 func TestClosedToAll(t *testing.T) {
 	tainted := func(key string) *corev1.Node {
 		return &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule}}}}

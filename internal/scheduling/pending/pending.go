@@ -38,6 +38,7 @@
 // cores.
 //
 // No plan reopens a node that was closed over a day before the pods began to wait, or over ten minutes before the other nodes.
+// No change reopens a node while the program that has closed it, such as kured, is at work: see [placement.World.HeldNodes].
 //
 // If a rule of the namespace rejects a workload's pods, the first change makes the workload comply (comply.go):
 //
@@ -341,6 +342,7 @@ type grouper struct {
 	near      map[replica][]fit.Group
 	homes     func() map[template][]string // see runsOn
 	workloads func() map[Workload]siblings
+	held      map[string]placement.Hold
 	logged    *Blocker // by an autoscaler, about no pod in particular
 }
 
@@ -354,7 +356,7 @@ func newGrouper(in Input) *grouper {
 				c.Profiles[w.Scheduler] = fit.Profile{Unmodelled: []string{"what the scheduler's configuration file changes (" + strings.Join(in.Configured, ", ") + ")"}}
 			}
 		}
-		g.model = fit.New(c)
+		g.model, g.held = fit.New(c), in.World.HeldNodes()
 		g.near = map[replica][]fit.Group{}
 		g.homes, g.workloads = sync.OnceValue(g.findHomes), sync.OnceValue(g.findWorkloads)
 		g.pods = map[string]*corev1.Pod{}

@@ -56,6 +56,7 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 	slices.SortStableFunc(all, func(a, b rated) int { return cmp.Compare(a.merit, b.merit) })
 	out = g.restoreLabels(*x, s, ways.Changes)
 	sorts := map[string]int{}
+	var waits []Change
 	for _, r := range all {
 		c, m := r.Change, r.merit
 		var sort []string
@@ -63,13 +64,23 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 			sort = append(sort, string(e.Kind)+e.Of+e.Resource)
 		}
 		key := strings.Join(sort, " ")
+		wait, isHeld := x.nodeEditor.await(reopened(c))
+		together, isTogether := x.reopening(c)
+		isTogether = isTogether && m == restores
+		mends := func(e fit.Edit) bool { return e.Kind == fit.MendNode } // that says to wait, and has no command
+		if isHeld && !isTogether && !slices.ContainsFunc(c.Edits, mends) {
+			if len(reopened(c)) == len(c.Edits) && x.isCandidate(c.Node) {
+				waits = append(waits, wait)
+			}
+			continue
+		}
 		if sorts[key]++; sorts[key] > maxAlike || m == useless {
 			continue
 		}
 		s.keptClosed = x.keptClosed(c)
 		change := g.change(s, c)
-		if all, ok := x.reopening(c); ok && m == restores {
-			change = all
+		if isTogether {
+			change = together
 		}
 		if slices.ContainsFunc(out, change.editsSameNodes) {
 			continue
@@ -96,6 +107,10 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 			change.Waits = strings.TrimPrefix(change.Waits+"; these nodes are meant for the control plane", "; ")
 		}
 		out = append(out, change)
+	}
+	// The pods fit once the node is back, which is no reason to change their workload.
+	if len(waits) > 0 && (len(out) == 0 || !out[0].restores) {
+		return waits[:1]
 	}
 	// A new node comes before any loss of a guarantee.
 	first, added := slices.IndexFunc(out, func(c Change) bool { return c.sacrifice }), slices.IndexFunc(out, Change.addsNode)

@@ -159,8 +159,11 @@ func (g *grouper) reopen(x Group) (Change, bool) {
 	if cordon {
 		field = cordonField
 	}
-	names, isTimed := closedAtOnce(closed, field, x.Since)
-	if len(names) == 0 || len(names) > mostReopened {
+	names, isTimed := g.nodeEditor().closedAtOnce(closed, field, x.Since)
+	if len(names) == 0 {
+		return g.nodeEditor().await(namesOf(closed, func(*corev1.Node) bool { return true }))
+	}
+	if len(names) > mostReopened {
 		return Change{}, false
 	}
 	uncordoned := "the worker nodes"

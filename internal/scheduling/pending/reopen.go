@@ -72,17 +72,17 @@ func (g Group) lastClosure() (last closure, isCertain bool) {
 	closedAt := map[*corev1.Node]time.Time{}
 	var otherwiseClosed time.Time
 	for _, node := range workers {
-		keys := closingTaints(node)
+		keys, staysClosed := closingTaints(node), g.nodeEditor.staysClosed(node)
 		isOwn := func(key string) bool { return !slices.Contains(last.taints, key) && !g.isTolerated(key) }
 		switch {
-		case node.Spec.Unschedulable && !isLeaving(node) && !isPool(node) && slices.ContainsFunc(keys, isOwn): // it is in quarantine
+		case node.Spec.Unschedulable && !staysClosed && !isPool(node) && slices.ContainsFunc(keys, isOwn): // it is in quarantine
 			continue
-		case node.Spec.Unschedulable && !isLeaving(node):
+		case node.Spec.Unschedulable && !staysClosed:
 			closedAt[node] = lastWritten(node, cordonField)
-		case !isLeaving(node) && slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(last.taints, key) }):
+		case !staysClosed && slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(last.taints, key) }):
 			closedAt[node] = lastWritten(node, taintsField)
 		default:
-			if at := lastWritten(node, taintsField); (isLeaving(node) || len(keys) > 0 && !isPool(node)) && at.After(otherwiseClosed) {
+			if at := lastWritten(node, taintsField); (staysClosed || len(keys) > 0 && !isPool(node)) && at.After(otherwiseClosed) {
 				otherwiseClosed = at
 			}
 			continue

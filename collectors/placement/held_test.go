@@ -1,0 +1,58 @@
+package placement
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/collectors/objects"
+)
+
+func TestANodeIsHeldWhileItsCloserIsAtWork(t *testing.T) {
+	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)
+	type tags = map[string]string
+	for name, tt := range map[string]struct {
+		manager             string
+		annotations, labels tags // of the node, and of the pod
+		age                 time.Duration
+		pod                 string
+		isBlocked           bool
+		want                string
+	}{
+		"a person":                        {manager: "kubectl", pod: "kured-x7k2p"},
+		"kured":                           {manager: "kured", age: 20 * time.Minute, pod: "kured-x7k2p", isBlocked: true, want: "kured"},
+		"kured, by its annotation":        {annotations: tags{"weave.works/kured-reboot-in-progress": "now"}, pod: "kured-x7k2p", want: "kured"},
+		"kured may have ordered a reboot": {manager: "kured", age: time.Minute, want: "kured"},
+		"kured went during its drain":     {manager: "kured", age: time.Minute, isBlocked: true},
+		"kured went long ago":             {manager: "kured", age: 20 * time.Minute},
+		"a budget blocks kured":           {manager: "kured", age: time.Hour, pod: "kured-x7k2p", isBlocked: true, want: "kured"},
+		"kured is stuck":                  {manager: "kured", age: 3 * time.Hour, pod: "kured-x7k2p", want: "kured"},
+		"the Job of an upgrade":           {manager: "kubectl", pod: "apply-agent", labels: tags{"upgrade.cattle.io/node": "a"}, want: "system-upgrade-controller"},
+		"the Job of another node":         {manager: "kubectl", pod: "apply-agent", labels: tags{"upgrade.cattle.io/node": "b"}},
+		"the MCO drains":                  {annotations: tags{"machineconfiguration.openshift.io/desiredDrain": "drain-rendered-1"}, want: "the Machine Config Operator"},
+		"the MCO has finished":            {annotations: tags{"machineconfiguration.openshift.io/desiredDrain": "uncordon-rendered-1"}},
+		"Talos":                           {annotations: tags{"talos.dev/cordoned": "true"}, want: "Talos"},
+		"Flatcar":                         {annotations: tags{"flatcar-linux-update.v1.flatcar-linux.net/reboot-in-progress": "true"}, want: "Flatcar's update operator"},
+		"Cluster API deletes the Machine": {manager: "manager", annotations: tags{"cluster.x-k8s.io/machine": "a"}, age: 3 * time.Hour, want: "Cluster API"},
+		"a person cordons such a Machine": {manager: "kubectl", annotations: tags{"cluster.x-k8s.io/machine": "a"}},
+	} {
+		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a", Annotations: tt.annotations}, Spec: corev1.NodeSpec{Unschedulable: true}}
+		node.ManagedFields = []metav1.ManagedFieldsEntry{{
+			Manager: tt.manager, Time: &metav1.Time{Time: now.Add(-tt.age)}, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:unschedulable":{}}}`),
+		}}
+		objects.Strip(node)
+		w := World{At: now}
+		w.add(node)
+		w.add(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: tt.pod, Labels: tt.labels}, Spec: corev1.PodSpec{NodeName: "a"}})
+		if tt.isBlocked {
+			w.add(&policyv1.PodDisruptionBudget{Spec: policyv1.PodDisruptionBudgetSpec{Selector: new(metav1.LabelSelector)}})
+		}
+		w.SeenNodes = w.Nodes
+		if got := w.HeldNodes()["a"]; got.Name != tt.want || (got.Budget != "") != (tt.isBlocked && tt.want != "") {
+			t.Errorf("%s: got %+v, want %q", name, got, tt.want)
+		}
+	}
+}
