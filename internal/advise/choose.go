@@ -59,6 +59,8 @@ func (c Choice) Steps() []advice.Step {
 	best := repairs[0]
 	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
+	case c.Certainty >= Likely && len(repairs) > 1 && !advice.StartsWithCommand(best) && isSecondChoice(repairs[1][0]):
+		return slices.Concat(best, alternative(repairs[1]), end)
 	case c.Certainty >= Likely && edit.RevertOf(best[0].Action) != nil: // it shows its diff, and asks
 		if len(repairs) > 1 && keepsChange(repairs[1][0], best[0]) {
 			return slices.Concat(best, alternative(repairs[1]), end)
@@ -114,9 +116,10 @@ func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advi
 	return first(looks, 1), repairs, end
 }
 
-// isQuick reports whether a repair is one command that ktriage fix undo takes back.
+// isQuick reports whether a repair is one command that ktriage fix undo takes back, and that may come first.
 func isQuick(repair []advice.Step) bool {
-	return advice.StartsWithCommand(repair) && repair[0].Cost.Undo == effect.Journal && repair[0].Risk != checks.Dangerous
+	head := repair[0]
+	return advice.StartsWithCommand(repair) && head.Cost.Undo == effect.Journal && head.Risk != checks.Dangerous && !isSecondChoice(head)
 }
 
 // isRiskyChoice reports whether a repair is a dangerous command that is right only if its condition holds.

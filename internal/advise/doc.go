@@ -24,6 +24,7 @@
 // # Rank and choose
 //
 // The kind of evidence, [advice.Basis], ranks the steps. Steps with the same basis keep the order of their proposer.
+// Relaxing Pod Security and removing a finalizer are never the first repair, whatever their basis (second_choice.go).
 // [Choice] picks the few to show, and [Result.Candidates] says what became of each repair.
 //
 // One step undoes a changed setting together with those that depend on it, such as a certificate and its key.
@@ -107,8 +108,10 @@
 //
 // # Steps that are withheld
 //
-//   - A Deployment that fills etcd is scaled to 0 only if it still writes, it alone has the field manager's name, and its
-//     namespace serves no webhook or APIService.
+//   - A Deployment that fills etcd is scaled to 0 only if it still writes, it alone has the field manager's name, it is in
+//     the namespace of the objects, and that namespace serves no webhook or APIService.
+//   - A webhook or a policy is neither deleted nor bypassed if only Events name it, because a tenant can write those.
+//   - A node is not reopened while the program that has closed it is at work, and a finalizer stays while its controller is alive.
 //   - A pod that takes etcd's disk gets no command if its workload has several pods, or if it has a port, a Service or a
 //     claim. A command of a login or of cron gets kill -STOP.
 //   - A leftover CNI configuration is not moved out while the cluster has the DaemonSet of its plugin.

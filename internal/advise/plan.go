@@ -86,11 +86,13 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	// Reject what the diagnosis is not sure enough for.
 	p.rejectGuess(r)
 	p.rejectNeedlessRenewal(r)
+	p.rejectReopening(r)
 	r.steps = p.subject.WithAlarmDisarmed(r.steps, problem)
 	if clause := p.rejectDangerous(r); clause != "" {
 		result.Withheld = append(result.Withheld, clause)
 	}
 	result.Withheld = append(result.Withheld, situation.Withheld(refusals.Vetoes)...)
+	p.demoteSecondChoice(r)
 
 	// Choose the steps to show, and explain the choice.
 	result.Options, result.Next = p.withNextLook(slices.Clone(r.steps))

@@ -218,8 +218,7 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		}
 		relax := relaxPodSecurity(s.ns, level, alike)
 		if !slices.ContainsFunc(alike, func(o refusal) bool { return !o.isNodeAgent() }) { // none of them can comply
-			relax.Summary = strings.TrimPrefix(relax.Summary, "or ")
-			return []Change{relax}
+			out[0] = decide("move " + s.holder() + " to a namespace that admits node agents, such as kube-system").unless("its privileges are not intended")
 		}
 		return append(out, relax)
 	case controllers.ByWebhookCall:

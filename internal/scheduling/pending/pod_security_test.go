@@ -37,7 +37,7 @@ func TestOnePrivilegedWorkloadDoesNotOpenTheNamespace(t *testing.T) {
 
 func TestANodeAgentIsNotAskedToComply(t *testing.T) {
 	const message = `violates PodSecurity "baseline:latest": hostPath volumes (volume "proc")`
-	for kind, want := range map[string]string{"DaemonSet": "relax the Pod Security level", "StatefulSet": "change the pod template"} {
+	for kind, want := range map[string]string{"DaemonSet": "move DaemonSet agent to a namespace", "StatefulSet": "change the pod template"} {
 		short := controllers.Short{Kind: kind, Namespace: "shop", Name: "agent", Missing: 1, Message: message}
 		g := NotCreatedGroups(Input{Shortage: controllers.Shortage{Of: []controllers.Short{short}}})[0]
 		if got := g.Changes[0].Summary; !strings.HasPrefix(got, want) {

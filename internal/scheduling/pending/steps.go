@@ -70,7 +70,8 @@ func (c Change) alternative(o Change) bool {
 // There is none if the fault lies outside their workload and namespace, as with a webhook that is down, or if their quota's
 // numbers are not known.
 func (g Group) Admit() []checks.Remedy {
-	if len(g.Changes) == 0 || len(g.Changes[0].repair) == 0 || g.By == controllers.ByOther || (g.By == controllers.ByQuota && g.Unproved && !g.lacksResources) {
+	isOffered := func(c Change) bool { return len(c.repair) > 0 && c.isChoice }
+	if len(g.Changes) == 0 || (len(g.Changes[0].repair) == 0 && !slices.ContainsFunc(g.Changes, isOffered)) || g.By == controllers.ByOther || (g.By == controllers.ByQuota && g.Unproved && !g.lacksResources) {
 		return nil
 	}
 	remedies := g.Changes[0].remedies()
