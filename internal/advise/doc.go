@@ -25,6 +25,7 @@
 //
 // The kind of evidence, [advice.Basis], ranks the steps. Steps with the same basis keep the order of their proposer.
 // Relaxing Pod Security and removing a finalizer are never the first repair, whatever their basis (second_choice.go).
+// The exception is the namespace of a provisioner that needs a hostPath volume, for which nothing narrower exists.
 // [Choice] picks the few to show, and [Result.Candidates] says what became of each repair.
 //
 // One step undoes a changed setting together with those that depend on it, such as a certificate and its key.

@@ -18,7 +18,7 @@ func firstChoiceFor(s advice.Step) string {
 		return "get the controller that owns the finalizer running again"
 	case *edit.Object:
 		setsLevel := func(c edit.Change) bool { return strings.Contains(c.Name, kube.PodSecurityLabel) }
-		if action.Resource == "namespace" && slices.ContainsFunc(action.Changes, setsLevel) {
+		if action.Resource == "namespace" && slices.ContainsFunc(action.Changes, setsLevel) && !action.IsNarrowest {
 			return "make the pods meet the Pod Security level of namespace " + action.Name + ", or move them to a namespace that admits them"
 		}
 	}

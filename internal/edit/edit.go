@@ -55,6 +55,8 @@ type Object struct {
 	Owner Owner
 	// IsOfRejectedPods says that the edit makes a workload's pods pass admission. It is not part of the command.
 	IsOfRejectedPods bool
+	// IsNarrowest says that no other repair gives up less protection, even by hand. It is not part of the command.
+	IsNarrowest bool
 	// Revert is set if the edit takes a change back.
 	Revert *Revert
 }

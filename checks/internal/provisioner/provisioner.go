@@ -16,6 +16,10 @@ import (
 // rejectedPod is in the error of Pod Security admission. Source: k8s.io/pod-security-admission, admission/admission.go.
 const rejectedPod = "is forbidden: violates PodSecurity "
 
+// localPath is in the name of the provisioner that starts pods with a hostPath volume, which the level baseline rejects.
+// That is rancher.io/local-path, or cluster.local/local-path-provisioner if Helm has installed it.
+const localPath = "local-path"
+
 // Follow records the provisioner of a claim, given as NAMESPACE/NAME, and its Deployment. message is the provisioner's error,
 // and may be empty. A tenant can write that Event, so the claim's StorageClass alone says who the provisioner is.
 // The check needs [controllers.UnboundClaims], [addon.Deployments] and [namespaces.PodSecurity].
@@ -25,7 +29,7 @@ func Follow(p *checks.Pass, v *checks.Verdict, claim, message string) {
 	provisioner := claims[claim].Provisioner
 	deployment := deployments.OfProvisioner(provisioner)
 	v.With(addon.Provisioner, provisioner).With(addon.Deployment, deployment)
-	if !strings.Contains(message, rejectedPod) || !mountsHostPath(provisioner) {
+	if !strings.Contains(message, rejectedPod) || !strings.Contains(provisioner, localPath) {
 		return
 	}
 	levels, _ := checks.One(p, namespaces.PodSecurity) // without them, nothing proves the rejection
@@ -34,10 +38,6 @@ func Follow(p *checks.Pass, v *checks.Verdict, claim, message string) {
 		blamePodSecurity(v, deployment, level)
 	}
 }
-
-// mountsHostPath reports whether a provisioner is known to start pods with a hostPath volume, which the level baseline rejects.
-// Rancher's is rancher.io/local-path, or cluster.local/local-path-provisioner if Helm has installed it.
-func mountsHostPath(provisioner string) bool { return strings.Contains(provisioner, "local-path") }
 
 // blamePodSecurity handles a provisioner that starts a pod in its own namespace to create each volume.
 // Such a pod needs a hostPath volume, so it cannot be made to comply.
@@ -48,14 +48,21 @@ func blamePodSecurity(v *checks.Verdict, deployment, level string) {
 		SaidOf(condition.Ref{Kind: "Namespace", Name: namespace}).
 		With(addon.Faulty, "Deployment "+deployment)
 	v.Remedies = nil
-	v.OnlyRemedy(checks.Remedy{
-		Title: "exempt only the ServiceAccount of Deployment " + deployment + ", under exemptions.usernames in the API server's PodSecurity configuration",
-		If:    "you can configure the API server",
-		Risk:  checks.Disruptive,
-	}, checks.Remedy{
+	v.OnlyRemedy(repairs(namespace, name, level)...)
+}
+
+// repairs relaxes a namespace as the first choice only if it is named after the provisioner. A tenant can name a Deployment so,
+// but not a namespace. Any other namespace is shared, so the provisioner should leave it.
+func repairs(namespace, name, level string) (out []checks.Remedy) {
+	isDedicated := strings.Contains(namespace, localPath)
+	if !isDedicated {
+		title := "move Deployment " + namespace + "/" + name + " to a namespace of its own that allows privileged pods"
+		out = append(out, checks.Remedy{Title: title, Risk: checks.Disruptive})
+	}
+	return append(out, checks.Remedy{
 		Title: "allow privileged pods in namespace " + namespace,
 		If:    "that namespace has only workloads that you trust, such as this provisioner",
-		Action: &edit.Object{Resource: "namespace", Name: namespace, Changes: []edit.Change{
+		Action: &edit.Object{Resource: "namespace", Name: namespace, IsNarrowest: isDedicated, Changes: []edit.Change{
 			{Op: edit.Set, Name: `metadata.labels["pod-security.kubernetes.io/enforce"]`, Value: "privileged"},
 		}},
 		Risk: checks.Disruptive,
