@@ -92,7 +92,8 @@ the service. A flag can be in the unit, a drop-in or an environment file.
 The key SystemdCgroup stands for that option of containerd's default runtime.
 ` + fileEditHelp,
 		Example: `  ktriage fix service kubelet --remove-flag pod-infra-container-image
-  ktriage fix service containerd --set-runtime-key disabled_plugins= --set-runtime-key SystemdCgroup=true`,
+  ktriage fix service containerd --set-runtime-key disabled_plugins=
+  ktriage fix service containerd --set-runtime-key SystemdCgroup=true`,
 		ValidArgs: []string{"kubelet", "containerd", "crio"},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
