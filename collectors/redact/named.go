@@ -193,9 +193,13 @@ func bind(s string, from, to int) (binding, int) {
 	case c == '=':
 		return assigned, at + 1
 	case c == ':' && quote > 0:
-		// Without a quote follows a number, or the next link of `secret "a-token": error`.
 		if at = afterListOpening(s, skip(s, at+1, isBlank)); quoteLength(s, at) > 0 {
 			return assigned, at
+		}
+		// YAML may quote only the key. Elsewhere a literal of JSON follows, or the next link of `secret "a-token": error`.
+		isKey := from >= quote && (startsLine(s, from-quote) || byteAt(s, from-quote-1) == '{')
+		if isKey && isLetter(byteAt(s, at)) && !isListed([]string{"true", "false", "null"}, wordAt(s, at)) {
+			return colon, at
 		}
 	case c == ':' && (at == i || !isFlag) && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
 		at = skipBlanks(s, at+1)

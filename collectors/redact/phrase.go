@@ -52,7 +52,7 @@ func startsField(s string, i int) bool {
 
 // phraseEnd returns the end of an unquoted value of several words, given the end of its first. The value ends with
 // its line or quotation, and before the next field, a flag, a bracket, a comment or a report of a failure.
-// A comma or a semicolon ends it too, unless the key starts the line.
+// A comma, a semicolon or a dash ends it too, unless the key starts the line.
 func phraseEnd(s string, end int, keyStartsLine bool) int {
 	for {
 		if byteAt(s, end) == '\'' && isLetter(byteAt(s, end-1)) && isLower(byteAt(s, end+1)) { // an apostrophe
@@ -62,6 +62,9 @@ func phraseEnd(s string, end int, keyStartsLine bool) int {
 		gap := end
 		if c := byteAt(s, gap); keyStartsLine && (c == ',' || c == ';') {
 			gap++
+		}
+		if keyStartsLine && strings.HasPrefix(s[gap:], " - ") {
+			gap += len(" -")
 		}
 		from := skip(s, gap, func(c byte) bool { return c == ' ' })
 		to := bareEnd(s, from)

@@ -16,6 +16,10 @@ cannot bind with bindPW: «lantern»: code 49
 loaded {User:ops Password:«secret» Port:5432}
 password=«a b c»
 password=«abc»
+password: «123»
+password: «north - south»
+"password": «changeme»
+cannot decode {"password": «open sesame»}
 dial host=db password=«correct horse battery» sslmode=disable: connection refused
 passphrase: «the quick brown fox»
 key: ops¶passphrase: «Well, it's my own; really» # rotate¶port: 1

@@ -71,7 +71,7 @@ func (x setting) holdsPassword() bool {
 		if strings.EqualFold(x.key, "pass") { // also the result of a test
 			return isField && len(x.value) >= 4
 		}
-		isValue := !x.isError && !x.isMessageAboutObject() && !isCount(x.value)
+		isValue := !x.isError && !x.isMessageAboutObject() && (!isCount(x.value) || x.alone)
 		return isValue || x.isGenerated(6)
 	}
 	return !isCount(x.value) || x.words || x.isFlag()
