@@ -28,7 +28,7 @@ func TestTheFirstRepairLosesTheLeast(t *testing.T) {
 			judgeRecording(t, "testdata/episodes/"+name+".tar.gz", &r)
 			steps := r.Problems[0].Steps()
 			first := slices.IndexFunc(steps, func(s report.Remedy) bool { return s.Role == checks.Repair })
-			if first < 0 || !strings.HasSuffix(steps[first].Command, want) {
+			if first < 0 || !strings.HasSuffix(withoutClusterID(steps[first].Command), want) {
 				t.Errorf("want the first repair to end in %q, got %+v", want, steps)
 			}
 		})

@@ -28,7 +28,7 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+"slow/"+tc.capture+".tar.gz", &r)
-		got := functionsAndText(t, &r)
+		got := withoutClusterID(functionsAndText(t, &r))
 		if !regexp.MustCompile("(?is)"+tc.want).MatchString(got) || regexp.MustCompile("(?i)"+tc.wrong).MatchString(got) {
 			t.Errorf("%s: want %s and no %s in:\n%s", tc.capture, tc.want, tc.wrong, got)
 		}

@@ -111,7 +111,7 @@ func TestStepsFitTheFault(t *testing.T) {
 			judgeRecording(t, recordingsDir+tc.capture+".tar.gz", &r)
 			got := ""
 			for _, x := range r.Problems[0].Steps() {
-				got += x.On + ": " + x.Command + "\n"
+				got += x.On + ": " + withoutClusterID(x.Command) + "\n"
 			}
 			if !regexp.MustCompile(tc.want).MatchString(got) || strings.Contains(got, tc.forbid) {
 				t.Errorf("want %s and no %q in:\n%s", tc.want, tc.forbid, got)
@@ -133,3 +133,8 @@ func TestRecoveryStepsDoNotConflict(t *testing.T) {
 		}
 	}
 }
+
+var clusterIDFlag = regexp.MustCompile(` --cluster-id=\w+`)
+
+// withoutClusterID is for a test of something else. The golden steps have each command's ID.
+func withoutClusterID(text string) string { return clusterIDFlag.ReplaceAllString(text, "") }
