@@ -190,6 +190,18 @@ func (n *Node) memberHealth(ctx context.Context, pod *content.Pod, m member) err
 	return err
 }
 
+// saysItIsCutOff reports whether a member itself answers that it cannot do a linearizable read. A failed connection shows
+// nothing, because the member may only reject the peer certificate on disk. Its metrics port usually needs none.
+func (n *Node) saysItIsCutOff(ctx context.Context, pod *content.Pod) bool {
+	for _, flag := range []string{"advertise-client-urls", "listen-metrics-urls"} {
+		err := n.memberHealth(ctx, pod, member{ClientURLs: strings.Split(setting(pod, flag), ",")})
+		if _, isAnswer := errors.AsType[statusError](err); isAnswer || err == nil {
+			return isAnswer
+		}
+	}
+	return false
+}
+
 // others counts the voters, and returns the other voters that fail a test.
 func others(members []member, test func(member) bool) (voters, good int, bad []string) {
 	for _, m := range members {
@@ -214,7 +226,7 @@ func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.
 		// Its probe may fail while it serves, so it counts as down only if its client port does too. A member that
 		// an edit has cut off from its peers may still pass its probe.
 		own := member{ClientURLs: strings.Split(setting(in.pod, "advertise-client-urls"), ",")}
-		if (!in.ok() || d == txn.Back) && n.memberHealth(ctx, in.pod, own) != nil {
+		if (!in.ok() && n.memberHealth(ctx, in.pod, own) != nil) || (d == txn.Back && n.saysItIsCutOff(ctx, in.pod)) {
 			return "this etcd member is already down", nil
 		}
 		return "", fmt.Errorf("cannot tell whether etcd keeps quorum without this member: %w", err)

@@ -1,7 +1,11 @@
 package fileedit
 
 import (
+	"crypto/tls"
 	"errors"
+	"io"
+	"log"
+	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
@@ -10,6 +14,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/dev/testport"
+	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 )
 
 func TestARestoreDoesNotCostQuorum(t *testing.T) {
@@ -38,6 +44,31 @@ func TestARestoreWithoutTheMemberList(t *testing.T) {
 		r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--advertise-client-urls="+peer+health)))
 		r.runner.Timeout = 3 * time.Second
 		r.fails(r.fix("manifest etcd --set-flag break=members --append spec.containers[0].command=--break=kube-apiserver"), want)
+	}
+}
+
+// The peer and client ports fail alike if they reject the peer certificate on disk. The member still votes.
+func TestAnUndoSparesAMemberThatItCannotAsk(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	rejects := httptest.NewUnstartedServer(nil)
+	rejects.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	rejects.Config.ErrorLog = log.New(io.Discard, "", 0)
+	rejects.StartTLS()
+	defer rejects.Close()
+	for metrics, isDown := range map[string]bool{"/true": false, "none": false, "/false": true} {
+		manifest := regexp.MustCompile(`(--initial-advertise-peer-urls=)\S+`).
+			ReplaceAllString(r.Manifest("etcd", "--advertise-client-urls="+rejects.URL), "${1}"+rejects.URL)
+		flag := "${0}" + metrics
+		if metrics == "none" {
+			flag = "--v=1"
+		}
+		pod, err := content.ParsePod([]byte(regexp.MustCompile(`--listen-metrics-urls=\S+`).ReplaceAllString(manifest, flag)))
+		r.must(err)
+		note, err := Inspect(r.Root).checkQuorum(t.Context(), part{seen: true, pod: pod, running: true}, true, txn.Back)
+		if (err == nil) != isDown {
+			t.Errorf("with the metrics port %s: got %q, %v", metrics, note, err)
+		}
 	}
 }
 

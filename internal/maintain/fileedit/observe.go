@@ -387,6 +387,9 @@ func get(ctx context.Context, t http.RoundTripper, url string) ([]byte, error) {
 	return send(ctx, t, r)
 }
 
+// A statusError is a server's own answer, unlike a failure to reach it.
+type statusError struct{ error }
+
 func send(ctx context.Context, t http.RoundTripper, r *http.Request) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
@@ -403,7 +406,7 @@ func send(ctx context.Context, t http.RoundTripper, r *http.Request) ([]byte, er
 		if json.Unmarshal(body, &etcdHealth) == nil && etcdHealth.Health != "" {
 			failed = etcdHealth.Reason
 		}
-		return nil, fmt.Errorf("%s returns %s%s", r.URL.Redacted(), resp.Status, prefixed(": ", failed))
+		return nil, statusError{fmt.Errorf("%s returns %s%s", r.URL.Redacted(), resp.Status, prefixed(": ", failed))}
 	}
 	return body, err
 }
