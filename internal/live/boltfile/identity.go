@@ -63,6 +63,9 @@ func readCopy(ctx context.Context, path string, read func(*os.File) error) error
 		return err
 	}
 	defer from.Close()
+	if err := checkRoomForCopy(from, freeBytes); err != nil {
+		return err
+	}
 	to, err := os.CreateTemp("", "ktriage-*.db")
 	if err != nil {
 		return err
@@ -91,6 +94,26 @@ func readCopy(ctx context.Context, path string, read func(*os.File) error) error
 		}
 	}
 	return errors.New("a running etcd keeps writing to it")
+}
+
+// walReserve is the room that a copy leaves for etcd's next two WAL segments.
+const walReserve = 2 * 64_000_000
+
+// checkRoomForCopy refuses a copy that would fill the temporary directory. That is often on the disk of the running etcd,
+// which exits if it cannot write.
+func checkRoomForCopy(database *os.File, freeIn func(dir string) (int64, error)) error {
+	info, err := database.Stat()
+	if err != nil {
+		return err
+	}
+	switch free, err := freeIn(os.TempDir()); {
+	case errors.Is(err, errors.ErrUnsupported): // Kubernetes runs no etcd on such a system
+	case err != nil:
+		return fmt.Errorf("read the free space of %s: %w", os.TempDir(), err)
+	case free < info.Size()+walReserve:
+		return fmt.Errorf("%s has no room for a copy of the locked database; set TMPDIR to a directory that has", os.TempDir())
+	}
+	return nil
 }
 
 // identify matches keys by suffix, since --etcd-prefix may be anything.
