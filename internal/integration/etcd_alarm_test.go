@@ -107,6 +107,23 @@ func TestLockUnderAnAlarm(t *testing.T) {
 	}
 }
 
+// A run that is killed after it has disarmed the alarm leaves its role. So does a restore of the snapshot that it saved.
+func TestALeftRoleIsDeletedWithoutAnAlarm(t *testing.T) {
+	c := newEtcdCluster(t, 1, 0)
+	for _, name := range []string{"ktriage-lock 1700000000 killed long ago", "reader"} {
+		_, err := c.client.RoleAdd(within(t), name)
+		succeed(t, err)
+	}
+	lock, err := c.lockAs("next")
+	succeed(t, err)
+	lock.Release()
+	roles, err := c.client.RoleList(within(t))
+	succeed(t, err)
+	if got := strings.Join(roles.Roles, ", "); got != "reader" {
+		t.Errorf("got the roles %q, want reader", got)
+	}
+}
+
 func TestRunsThatStartTogetherUnderAnAlarm(t *testing.T) {
 	c := newEtcdCluster(t, 1, 0)
 	c.setAlarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE)

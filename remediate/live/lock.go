@@ -196,14 +196,21 @@ func (l *Lock) takeKey(ctx context.Context, k *keyLock, role *roleLock) error {
 	case taken:
 		l.pending = nil
 		l.hold(ctx, "etcd key "+etcd.LockKey, k.renew, k.release)
+		if role == nil { // a killed run's role outlasts the alarm, and is in the snapshots that it saved
+			l.free = append(l.free, l.newRole(k).release)
+		}
 		return nil
 	case role == nil:
-		role = &roleLock{a: k.a, holder: k.holder, killed: l.dead}
+		role = l.newRole(k)
 		l.pending = func() error { return l.takeKey(ctx, k, role) }
 		// A renewal fails while the only member is defragmented. That loses nothing, since Held takes the role again.
 		l.hold(ctx, "etcd role "+rolePrefix, func(ctx context.Context) error { role.take(ctx); return nil }, role.release)
 	}
 	return role.take(ctx)
+}
+
+func (l *Lock) newRole(k *keyLock) *roleLock {
+	return &roleLock{a: k.a, holder: k.holder, killed: l.dead}
 }
 
 // errGone is why a lock cannot be renewed: it ran out, and may be another's.

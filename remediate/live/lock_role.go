@@ -80,7 +80,7 @@ func (r *roleLock) obsolete(ctx context.Context, current string) (names []string
 	return names, err
 }
 
-// delete deletes roles. One that stays has expired within a minute, and the next run under an alarm deletes it.
+// delete deletes roles. One that stays has expired within a minute, and the next run deletes it.
 func (r *roleLock) delete(ctx context.Context, names []string) {
 	for _, name := range names {
 		r.a.with(ctx, func(ctx context.Context, c *conn) error {
