@@ -85,6 +85,25 @@ func TestUnknownDiskSpaceStopsOnlyWhatCanCostQuorum(t *testing.T) {
 	}
 }
 
+// An external etcd has no kubelet, and often advertises a DNS name or a loopback address.
+func TestTheDiskOfALocalProcessIsMeasured(t *testing.T) {
+	for _, addr := range []string{"etcd.example:2379", "127.0.0.1:2379"} {
+		for name, isLocal := range map[string]bool{"solo": true, "another": false} {
+			const list = `{"header":{"cluster_id":7,"member_id":1},"members":[{"ID":1,"name":"solo","clientURLs":["https://%s"]}]}`
+			s := snapshot(t, replies{
+				"get config:/etcd":                            fmt.Sprintf(`{"origin":"named","endpoints":["https://%s"],"credentials":true}`, addr),
+				"call etcd://" + addr + "/member/list":        fmt.Sprintf(list, addr),
+				"call etcd://" + addr + "/maintenance/status": status(1, nil),
+				"get config:/etcd-settings":                   fmt.Sprintf(`[{"name":%q,"advertise-client-urls":"https://%s","data-dir":"/srv/etcd"}]`, name, addr),
+				"get config:/disk/@local/srv/etcd":            `{"free":5000,"size":9000}`,
+			}, diskSpace)
+			if free, gap := diskSpace.Of(s, target("solo")); gap != nil || (free.least == 5000) != isLocal {
+				t.Errorf("%s, with a process named %s: got %+v, %v", addr, name, free, gap)
+			}
+		}
+	}
+}
+
 // unverified is an actuator whose snapshots cannot be verified.
 type unverified struct{ *fake }
 

@@ -17,12 +17,15 @@ type Disk struct {
 	Assumed bool `json:"-"`
 }
 
+// ThisMachine takes the place of the address in a request for the disk of a member whose process was found here.
+const ThisMachine = "@local"
+
 // DataDisk is the file system under each member's database, of those members
 // that run on this machine. Of others it is out of scope.
 var DataDisk = &collectors.Fact[Disk]{
 	ID:      "etcd.data-disk",
 	Doc:     "free disk space of each member on this machine",
-	Needs:   []collectors.Any{Members, CommandLines},
+	Needs:   []collectors.Any{Members, CommandLines, localSettings},
 	Targets: MemberTargets,
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		m := member(s, t)
@@ -31,12 +34,15 @@ var DataDisk = &collectors.Fact[Disk]{
 			host, _, _ = net.SplitHostPort(m.Peer)
 		}
 		dir := DataDir(s, t).Hint()
+		if own := localDataDir(s, m); own != "" { // its address may be a DNS name or a loopback one
+			host, dir = ThisMachine, own
+		}
 		return []collectors.Request{{Verb: collectors.Get, URL: "config:" + (&url.URL{Path: "/disk/" + host + dir}).EscapedPath()}}
 	},
 	Fold: func(s *collectors.Snapshot, t collectors.Target) collectors.Folder[Disk] {
 		return collectors.Folder[Disk]{Done: func(rs []collectors.Answered) (d Disk, err error) {
 			err = json.Unmarshal(rs[0].Body, &d)
-			d.Assumed = DataDir(s, t).Kind() != provenance.Observed
+			d.Assumed = DataDir(s, t).Kind() != provenance.Observed && localDataDir(s, member(s, t)) == ""
 			return d, err
 		}}
 	},

@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,6 +87,20 @@ func (m Member) startedWith(f Flags) bool {
 	return f["name"] == m.Name && slices.ContainsFunc(urls, func(u string) bool {
 		return usable(u) && (hostPort(u) == m.Peer || hostPort(u) == m.Client)
 	})
+}
+
+// localDataDir returns the data directory of a member whose process runs on this machine, or "". Such a process is in this
+// machine's network, so a loopback address leads to it too. A fact that uses it needs localSettings.
+func localDataDir(s *collectors.Snapshot, m Member) string {
+	local, _ := localSettings.Of(s, Cluster)
+	isDialled := func(u string) bool { return m.Client != "" && hostPort(u) == m.Client }
+	for _, f := range local {
+		isOwn := m.startedWith(f) || (f["name"] == m.Name && slices.ContainsFunc(strings.Split(f["advertise-client-urls"], ","), isDialled))
+		if isOwn && path.IsAbs(f["data-dir"]) {
+			return f["data-dir"]
+		}
+	}
+	return ""
 }
 
 func podSettings(s *collectors.Snapshot, m Member) (Flags, *collectors.Gap) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
 // askDisk answers config:/disk/ADDRESS/PATH: how much room there is at a path of
@@ -14,7 +15,7 @@ import (
 func (s *Source) askDisk(way, rest string) (*collectors.Reply, *collectors.Gap) {
 	addr, path, _ := strings.Cut(rest, "/")
 	path = "/" + path
-	if !isOurs(addr) {
+	if addr != etcd.ThisMachine && !isOurs(addr) {
 		return nil, collectors.Gapf(collectors.OutOfScope, "%s is not an address of this machine", addr)
 	}
 	if s.config.HostRoot != "" {

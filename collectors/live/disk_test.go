@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
 // TestDisk holds that the room on a disk is told of this machine only.
@@ -16,6 +17,9 @@ func TestDisk(t *testing.T) {
 	} {
 		_, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Get, URL: "config:/disk/" + addr + "/tmp"})
 		wantGap(t, gap, collectors.OutOfScope, why)
+	}
+	if _, _, gap := fetch(t, s, collectors.Request{Verb: collectors.Get, URL: "config:/disk/" + etcd.ThisMachine + t.TempDir()}); gap != nil {
+		t.Error(gap)
 	}
 	all, err := net.InterfaceAddrs()
 	if err != nil {
