@@ -96,11 +96,14 @@ var builtIn = []string{
 	"scheduling.k8s.io", "settings.k8s.io", "storage.k8s.io", "storagemigration.k8s.io",
 }
 
+// IsBuiltInGroup reports whether kube-apiserver itself stores the objects of an API group. Many CRDs also end in k8s.io.
+func IsBuiltInGroup(group string) bool { return slices.Contains(builtIn, group) }
+
 // InSLO reports whether Kubernetes' latency SLOs are about the request: it is
 // for a resource of a built-in group that is stored, and is not long-running.
 // Reviews of tokens and of access are not stored.
 func (o Operation) InSLO() bool {
-	return o.Resource != "" && !o.LongRunning() && slices.Contains(builtIn, o.Group)
+	return o.Resource != "" && !o.LongRunning() && IsBuiltInGroup(o.Group)
 }
 
 // Aggregated reports whether the group is one that another API server usually

@@ -74,9 +74,13 @@ func TestADeletionNeedsToSeeTheDependents(t *testing.T) {
 		{"gate/gate", "pods", http.StatusGatewayTimeout, "listing pods fails"},
 		{"cm/settings", "databases", http.StatusInternalServerError, "listing databases.example.com fails"},
 		{"gate/gate", "databases", http.StatusInternalServerError, ""},
+		{"gate/gate", "volumegroupsnapshots", http.StatusInternalServerError, ""},
 	} {
 		s := newServer(t)
-		s.put("/apis", parse(t, "{groups: [{name: example.com, versions: [{version: v1}]}, {name: admissionregistration.k8s.io, versions: [{version: v1}]}]}"))
+		s.put("/apis", parse(t, "{groups: [{name: example.com, versions: [{version: v1}]}, {name: admissionregistration.k8s.io, versions: [{version: v1}]}, "+
+			"{name: groupsnapshot.storage.k8s.io, versions: [{version: v1}]}]}"))
+		s.put("/apis/groupsnapshot.storage.k8s.io/v1", parse(t, "{resources: [{name: volumegroupsnapshots, verbs: [list, delete]}]}"))
+		s.put("/apis/groupsnapshot.storage.k8s.io/v1/volumegroupsnapshots", parse(t, "{items: []}"))
 		s.put("/apis/example.com/v1", parse(t, "{resources: [{name: databases, namespaced: true, verbs: [list, delete]}]}"))
 		s.put("/apis/admissionregistration.k8s.io/v1", parse(t, "{resources: [{name: gates, kind: Gate}]}"))
 		s.put("/apis/example.com/v1/databases", parse(t, "{items: []}"))

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -103,11 +104,10 @@ func (a api) findDependents(ctx context.Context, r resource, owner metav1.Object
 		slots, seen = make(chan struct{}, 4), map[string]bool{"events": true, "events.events.k8s.io": true}
 	)
 	addFailure := func(name, group string, err error) {
-		isBuiltIn := !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
 		switch {
 		case writer.IsForbidden(err):
 			s.forbidden = append(s.forbidden, name)
-		case isBuiltIn:
+		case apiserver.IsBuiltInGroup(group):
 			s.unread = append(s.unread, name)
 		default:
 			s.down = append(s.down, name)
