@@ -25,11 +25,11 @@ type Plan struct {
 	Settings []string
 	Document []byte
 	// NeedsReview says that storing them is not enough to repeat the edit, or does more. For example, the ConfigMap has a
-	// third value, or lacks an earlier edit that this one may depend on.
+	// third value, or lacks an earlier edit that this one may depend on, or an undo would not restore it.
 	NeedsReview bool
 	// Patches are the files for kubeadm upgrade --patches, by name.
 	Patches map[string][]byte
-	// Returning are the removed flags that kubeadm always writes.
+	// Returning are the flags that kubeadm writes in its own way, whatever the ConfigMap or a patch of the edit has.
 	Returning []string
 }
 
@@ -69,6 +69,9 @@ var ownKubeletFields = []string{
 	"address", "podCIDR", "providerID", "resolvConf", "staticPodURL", "staticPodURLHeader", "tlsCertFile", "tlsPrivateKeyFile",
 }
 
+// machineKubeletFields name CPUs, NUMA nodes or an address, which a machine that joins later may lack.
+var machineKubeletFields = []string{"healthzBindAddress", "reservedMemory", "reservedSystemCPUs"}
+
 // ForKubelet plans for an edit of the kubelet's configuration. stored is the KubeletConfiguration in kubelet-config.
 func ForKubelet(stored, before, after []byte) (p Plan, _ error) {
 	doc, err := decode(stored)
@@ -93,7 +96,8 @@ func ForKubelet(stored, before, after []byte) (p Plan, _ error) {
 		case slices.Contains(ownKubeletFields, name):
 			own[name] = edited[name]
 		default:
-			p.Settings, p.NeedsReview = append(p.Settings, name), hasDiffered
+			p.Settings = append(p.Settings, name)
+			p.NeedsReview = p.NeedsReview || hasDiffered || slices.Contains(machineKubeletFields, name)
 			if doc[name] = edited[name]; doc[name] == nil {
 				delete(doc, name)
 			}

@@ -32,6 +32,8 @@ const (
 	head   = "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.33.2 # pinned\n"
 	hasV2  = "apiServer:\n  extraArgs:\n  - name: v\n    value: \"2\"\n"
 	server = "kube-apiserver"
+
+	hasKeys = "apiServer:\n  extraVolumes:\n  - {name: keys, hostPath: /etc/keys, mountPath: /etc/keys, readOnly: true}\n"
 )
 
 // manifestOf takes a pod's name, and flags that kubeadm does not write by default.
@@ -118,7 +120,29 @@ func TestWhatKeepsAnEditOfAPod(t *testing.T) {
 		{"a repair restores kubeadm's flag", server, "", "set-flag allow-privileged=true", result{}},
 		{"kubeadm's flag is removed", server, "", "remove-flag authorization-mode", result{Returning: []string{"--authorization-mode"}}},
 		{"a flag needs an earlier mount", server, "", "set-flag encryption-provider-config=/etc/keys/etcd.yaml", result{Document: "apiServer: " +
-			"extraArgs: - name: encryption-provider-config value: /etc/keys/etcd.yaml extraVolumes: - hostPath: /etc/keys mountPath: /etc/keys name: keys readOnly: true"}},
+			"extraArgs: - name: encryption-provider-config value: /etc/keys/etcd.yaml extraVolumes: - hostPath: /etc/keys mountPath: /etc/keys name: keys readOnly: true",
+			NeedsReview: true}}, // an undo would leave the mount
+		{"a mount that was never stored changes", server, "", "set spec.volumes[name=keys].hostPath.path=/srv/keys",
+			result{Document: "apiServer: extraVolumes: - hostPath: /srv/keys mountPath: /etc/keys name: keys readOnly: true", NeedsReview: true}},
+		{"a volume is mounted twice", server, hasKeys, "append spec.containers[0].volumeMounts={name: keys, mountPath: /ca.crt, subPath: ca.crt}",
+			result{Document: "apiServer: extraVolumes: - {name: keys, hostPath: /etc/keys, mountPath: /etc/keys, readOnly: true} " +
+				"- hostPath: /etc/keys/ca.crt mountPath: /ca.crt name: keys-2"}},
+		{"a stored secret is removed", server + " --oidc-issuer-url=https://me:hunter2@example.com",
+			"apiServer:\n  extraArgs:\n  - {name: oidc-issuer-url, value: 'https://me:hunter2@example.com'}\n", "remove-flag oidc-issuer-url",
+			result{Document: "apiServer: {}", NeedsReview: true}},
+		{"a port and its probe", server, "", "set-flag secure-port=8443; set spec.containers[0].livenessProbe.httpGet.port=8443", result{
+			Document: `apiServer: extraArgs: - name: secure-port value: "8443"`, NeedsReview: true, Patches: map[string]string{"kube-apiserver+strategic.yaml": "spec: " +
+				"containers: - livenessProbe: failureThreshold: 1 httpGet: host: 10.0.0.1 path: /livez port: 8443 name: kube-apiserver"},
+		}},
+		{"values whose order kubeadm changes", server, "",
+			"append spec.containers[0].command=--service-account-issuer=https://z; append spec.containers[0].command=--service-account-issuer=https://a", result{
+				Document:    "apiServer: extraArgs: - name: service-account-issuer value: https://z - name: service-account-issuer value: https://a",
+				NeedsReview: true, Returning: []string{"--service-account-issuer"},
+			}},
+		{"a patch would add to kubeadm's list", server, "", "set-flag etcd-servers=https://10.0.0.1:2379", result{Returning: []string{"--etcd-servers"}}},
+		{"another address of the node", "etcd", "", "set-flag listen-metrics-urls=http://127.0.0.1:2381,http://192.168.5.1:2381",
+			result{Patches: map[string]string{"etcd+json.yaml": added("--listen-metrics-urls=http://127.0.0.1:2381,http://192.168.5.1:2381")}}},
+		{"every address", server, "", "set-flag bind-address=0.0.0.0", result{Document: "apiServer: extraArgs: - name: bind-address value: 0.0.0.0"}},
 		{"a new mount", server, "", "mount /etc/audit.yaml",
 			result{Document: "apiServer: extraVolumes: - hostPath: /etc/audit.yaml mountPath: /etc/audit.yaml name: etc-audit-yaml pathType: File readOnly: true"}},
 		{"the node's address", server, "", "set-flag advertise-address=10.0.0.9",
@@ -151,7 +175,7 @@ func TestWhatKeepsAnEditOfAPod(t *testing.T) {
 			tt.want.check(t, p, err, head)
 			if p.Document != nil {
 				again, err := ForPod(p.Document, node, before, after)
-				result{}.check(t, again, err, head)
+				result{Patches: tt.want.Patches}.check(t, again, err, head)
 			}
 		})
 	}
@@ -174,6 +198,7 @@ func TestWhatKeepsAnEditOfTheKubelet(t *testing.T) {
 		{"maxPods: 1\n", "remove maxPods", result{}},
 		{"", "remove syncFrequency", result{}},
 		{"", "set providerID=aws:///i-1", result{Patches: map[string]string{"kubeletconfiguration+merge.yaml": "providerID: aws:///i-1"}}},
+		{"", "set reservedSystemCPUs=14-15", result{Document: "syncFrequency: 0s reservedSystemCPUs: 14-15", NeedsReview: true}},
 		{"reservedSystemCPUs: 0-1\n", "set cpuManagerPolicy=static", result{Document: "syncFrequency: 0s cpuManagerPolicy: static", NeedsReview: true}},
 		{"evictionHard: {memory.available: 1Gi}\n", `set evictionHard["nodefs.available"]=5%`,
 			result{Document: "syncFrequency: 0s evictionHard: memory.available: 1Gi nodefs.available: 5%", NeedsReview: true}},

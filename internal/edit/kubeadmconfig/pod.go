@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -60,17 +62,33 @@ func ForPod(configuration []byte, node kubeadm.Node, before, after *content.Pod)
 	}
 	p := &podPlanner{doc: doc, node: node, before: before, after: after, hasListOfArgs: !strings.HasSuffix(cluster.APIVersion, "/v1beta3")}
 	p.minor = kube.ImageMinor(fmt.Sprint("kubeadm:", doc["kubernetesVersion"]))
-	if len(p.expected(node).Flags) == 0 { // etcd is external
+	original := p.expected(node)
+	if len(original.Flags) == 0 { // etcd is external
 		return Plan{}, nil
 	}
+	p.keep()
+	if err := p.store(configuration, p.doc); err != nil || p.Settings == nil {
+		return p.Plan, err
+	}
+	undo := &podPlanner{node: node, before: after, after: before, hasListOfArgs: p.hasListOfArgs, minor: p.minor}
+	if undo.doc, err = decode(p.Document); err != nil {
+		return Plan{}, err
+	}
+	undo.keep()
+	p.NeedsReview = p.NeedsReview || undo.NeedsReview || !reflect.DeepEqual(undo.expected(node), original)
+	return p.Plan, nil
+}
+
+func (p *podPlanner) keep() {
 	p.keepFlags()
-	if after.Role() == host.Etcd {
+	if p.after.Role() == host.Etcd {
 		p.keepDataDir()
 	} else {
 		p.keepMounts()
 	}
 	p.keepFields()
-	return p.Plan, p.store(configuration, p.doc)
+	// A part of an edit may not work alone. For example, kubeadm's probes do not follow --secure-port.
+	p.NeedsReview = p.NeedsReview || (p.Settings != nil && (p.Patches != nil || p.Returning != nil))
 }
 
 // HasSettings reports whether another node's pod has the Settings of the edited one.
@@ -182,6 +200,20 @@ func (p *podPlanner) generates(name string, values []string) bool {
 	return value == kubeadm.Any || value == strings.Join(values, ",")
 }
 
+// listensOnOneMachine reports whether a flag binds an address that only one machine can have.
+func listensOnOneMachine(name, value string) bool {
+	if !strings.HasSuffix(name, "bind-address") && !strings.HasPrefix(name, "listen-") {
+		return false
+	}
+	return slices.ContainsFunc(strings.Split(value, ","), func(at string) bool {
+		if u, err := url.Parse(at); err == nil && u.Host != "" {
+			at = u.Hostname()
+		}
+		address, err := netip.ParseAddr(at)
+		return err == nil && !address.IsLoopback() && !address.IsUnspecified()
+	})
+}
+
 // fitsExtraArgs reports whether all nodes can share the values of a flag, and every node may read them.
 func (p *podPlanner) fitsExtraArgs(name string, values []string) bool {
 	isPerNode := p.expected(kubeadm.Node{}).Flags[name] == kubeadm.Any && p.extraArgs(name) == nil
@@ -189,7 +221,7 @@ func (p *podPlanner) fitsExtraArgs(name string, values []string) bool {
 		arg := "--" + name + "=" + value
 		isSecret := redact.Args([]string{arg})[0] != arg
 		namesNode := slices.ContainsFunc([]string{p.node.Name, p.node.Address}, func(own string) bool { return own != "" && strings.Contains(value, own) })
-		return isSecret || namesNode || strings.Contains(value, "$(") || (p.after.Role() == host.Etcd && p.lacksMount(value))
+		return isSecret || namesNode || listensOnOneMachine(name, value) || strings.Contains(value, "$(") || (p.after.Role() == host.Etcd && p.lacksMount(value))
 	}
 	return !isPerNode && !slices.ContainsFunc(values, isOwn) && (p.hasListOfArgs || len(values) == 1)
 }
@@ -205,15 +237,18 @@ func (p *podPlanner) keepFlags() {
 			continue
 		}
 		original, wasInStep, fits := p.doc, p.generates(name, before[name]), p.fitsExtraArgs(name, values)
-		canBeUndone := p.extraArgs(name) == nil || p.fitsExtraArgs(name, before[name])
+		_, isWritten := p.expected(p.node).Flags[name]
 		p.setExtraArgs(name, nil)
 		switch {
 		case p.generates(name, values):
-		case values == nil:
+		case values == nil, !fits && isWritten && cmdline.Accumulates(name): // the values of a patch would add to kubeadm's
 			p.doc, p.Returning = original, append(p.Returning, "--"+name)
 			continue
 		case fits:
 			p.setExtraArgs(name, values)
+			if !slices.IsSorted(values) { // kubeadm 1.33 sorts them, and the first --service-account-issuer signs
+				p.Returning = append(p.Returning, "--"+name)
+			}
 		default:
 			p.doc = original
 			for _, value := range values { // the last occurrence of a flag counts
@@ -222,10 +257,9 @@ func (p *podPlanner) keepFlags() {
 			continue
 		}
 		p.Settings, p.storedValues = append(p.Settings, "--"+name), append(p.storedValues, values...)
-		p.NeedsReview = p.NeedsReview || !wasInStep || !canBeUndone
+		p.NeedsReview = p.NeedsReview || !wasInStep || isPartial
 	}
 	if patch != nil {
 		p.addPatch(p.after.Name+"+json.yaml", patch)
 	}
-	p.NeedsReview = p.NeedsReview || (p.Settings != nil && (isPartial || patch != nil || p.Returning != nil))
 }

@@ -69,12 +69,33 @@ func (p *podPlanner) keepMounts() {
 			continue
 		case path.Clean(hostPath) == entry["hostPath"] && (!isStored || (extra["readOnly"] == true) == (entry["readOnly"] == true)):
 			continue
+		case isStored:
+			entry["name"] = extra["name"]
+			p.replaceItems("extraVolumes", "mountPath", at, entry)
 		default:
+			for hostPath == "" && p.isNameTaken(entry["name"], at, before, after) {
+				entry["name"] = fmt.Sprint(entry["name"], "-2")
+			}
 			p.replaceItems("extraVolumes", "mountPath", at, entry)
 		}
 		p.Settings = append(p.Settings, mountPrefix+at)
 		p.NeedsReview = p.NeedsReview || (hostPath != "" && path.Clean(hostPath) != before[at]["hostPath"])
 	}
+}
+
+// isNameTaken reports whether another mount that stays has a volume's name. kubeadm keeps only one mount for each name.
+func (p *podPlanner) isNameTaken(name any, at string, before, after map[string]map[string]any) bool {
+	others, _ := p.get("extraVolumes").([]any)
+	others = slices.Clone(others)
+	for _, entry := range after {
+		others = append(others, entry)
+	}
+	return slices.ContainsFunc(others, func(other any) bool {
+		entry, _ := other.(map[string]any)
+		otherAt := fmt.Sprint(entry["mountPath"])
+		isRemoved := before[otherAt] != nil && after[otherAt] == nil
+		return entry["name"] == name && otherAt != at && !isRemoved
+	})
 }
 
 // keepDataDir stores where etcd's data is on the node. A member that has its data elsewhere would start without it.

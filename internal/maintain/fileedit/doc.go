@@ -24,7 +24,8 @@
 //
 //   - The preview has said so, and the program has run with the edit.
 //   - The ConfigMap would have generated the previous flags or fields, so that the edit depends on nothing that it lacks.
-//   - The mirror pod of every other control-plane node has the new values, or the /configz of every other kubelet.
+//   - It can hold all of the edit, and the undo would restore it.
+//   - The mirror pod of every other control-plane node is ready with the new values, or the /configz of every other kubelet.
 //   - The node has admin.conf, which leads to the same ConfigMap as the kubelet's kubeconfig.
 //   - Remediation is not halted by then, and no other run has the lock.
 //

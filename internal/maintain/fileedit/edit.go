@@ -126,7 +126,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 		return txn.ErrChanged
 	}
 	if d == txn.Back && e.storage.isStored {
-		e.followUndo(ctx, d) // first, because the write may stop the API server
+		e.storage.isBehind = e.followUndo(ctx, d) != nil // first, because the write may stop the API server
 	}
 	e.stale = e.kind.outdated(v, d, state)
 	for _, it := range e.Entry.Items {
@@ -157,8 +157,11 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		defer cancel()
 	}
 	err := e.kind.verify(ctx, d)
-	if d == txn.Forward && e.storage.isStored { // an undo has failed, and the edit is back
-		e.followUndo(ctx, d)
+	// Either a failed undo has put the edit back, or the undo may have brought the API server back.
+	if e.storage.isStored && (d == txn.Forward || e.storage.isBehind) {
+		if err := e.followUndo(ctx, d); err != nil && e.node.Note != nil {
+			e.node.Note("%v", err)
+		}
 	}
 	return err
 }

@@ -45,6 +45,7 @@ type configStorage struct {
 	notes       []string
 	isAnnounced bool // by the preview; without that, nothing is stored
 	isStored    bool
+	isBehind    bool   // an undo has not reached the ConfigMap yet
 	outcome     string // what was stored, and what the operator must still do
 }
 
@@ -70,7 +71,8 @@ func (m *manifestEdit) kubeadmSource(ctx context.Context) *kubeadmSource {
 			return false
 		}
 		mirror, err := content.ParsePod(text)
-		return err == nil && plan.HasSettings(mirror, edited)
+		isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue }
+		return err == nil && slices.ContainsFunc(mirror.Status.Conditions, isReady) && plan.HasSettings(mirror, edited)
 	}
 	return s
 }
@@ -200,10 +202,10 @@ func (e *Edit) previewStorage(ctx context.Context, d txn.Direction) []string {
 	case d == txn.Back, c.NeedsReview:
 	case err != nil:
 		e.storage.isAnnounced = true
-		return []string{"if " + s.String() + " has the previous values, also changes them there, so that kubeadm upgrade keeps the edit"}
+		return []string{"if " + s.String() + " has the previous values, also changes them there, for kubeadm upgrade and for nodes that join"}
 	default:
 		e.storage.isAnnounced = true
-		return []string{"once all nodes have the edit, also changes " + s.String() + ", so that kubeadm upgrade keeps it:\n" + c.diff()}
+		return []string{"once all nodes have the edit, also changes " + s.String() + ", for kubeadm upgrade and for nodes that join:\n" + c.diff()}
 	}
 	return nil
 }
@@ -226,7 +228,7 @@ func (e *Edit) store(ctx context.Context, runner txn.Runner) {
 	if len(c.Settings) > 0 {
 		if err := e.storeIfSafe(ctx, runner, c); err != nil {
 			lines = append(lines, term.Clean(fmt.Sprintf("%s was not changed: %v", s, err)),
-				"for kubeadm upgrade to keep the edit, it needs this change (kubectl -n kube-system edit configmap "+s.name+"):", c.diff())
+				"for kubeadm upgrade to keep the edit, make this change once every node that shares it has the edit (kubectl -n kube-system edit configmap "+s.name+"):", c.diff())
 		} else {
 			lines = append(lines, s.String()+" has the edit too, so kubeadm upgrade keeps it")
 		}
@@ -235,7 +237,7 @@ func (e *Edit) store(ctx context.Context, runner txn.Runner) {
 		lines = append(lines, "for kubeadm upgrade to keep the edit, give it --patches=DIRECTORY on this node, with this file:", indented(txn.Diff(name, nil, name, c.Patches[name])))
 	}
 	if len(c.Returning) > 0 {
-		lines = append(lines, term.Clean("kubeadm always writes "+checks.List(c.Returning, 4)+", so repeat this edit after each upgrade"))
+		lines = append(lines, term.Clean("kubeadm writes "+checks.List(c.Returning, 4)+" in its own way, so repeat this edit after each upgrade"))
 	}
 	e.storage.outcome = strings.Join(lines, "\n")
 }
@@ -244,7 +246,7 @@ func (e *Edit) store(ctx context.Context, runner txn.Runner) {
 func (e *Edit) storeIfSafe(ctx context.Context, runner txn.Runner, c storedConfig) error {
 	switch {
 	case c.NeedsReview || !e.storage.isAnnounced:
-		return errors.New("it did not match the file before the edit, or cannot hold all of the edit")
+		return errors.New("it did not match the file before the edit, cannot hold all of the edit, or may not suit a node that joins")
 	case !e.hasServed:
 		return errors.New("the edit was not seen to run")
 	case !c.isAdmin:
@@ -278,12 +280,12 @@ func (e *Edit) storeIfSafe(ctx context.Context, runner txn.Runner, c storedConfi
 }
 
 // followUndo takes a stored edit out of the ConfigMap, or puts it back after an undo that has failed.
-func (e *Edit) followUndo(ctx context.Context, d txn.Direction) {
+func (e *Edit) followUndo(ctx context.Context, d txn.Direction) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storingTimeout)
 	defer cancel()
 	s := e.kind.kubeadmSource(ctx)
 	if s == nil {
-		return
+		return nil
 	}
 	c, err := e.readConfig(ctx, s, d)
 	if err == nil && c.NeedsReview {
@@ -291,7 +293,8 @@ func (e *Edit) followUndo(ctx context.Context, d txn.Direction) {
 	} else if err == nil && len(c.Settings) > 0 {
 		err = e.writeConfig(ctx, c)
 	}
-	if err != nil && e.node.Note != nil {
-		e.node.Note("%s was not restored, so kubeadm upgrade may change the file: %v; correct it with kubectl -n kube-system edit configmap %s", s, err, s.name)
+	if err != nil {
+		return fmt.Errorf("%s was not restored, so kubeadm upgrade may change the file: %w; correct it with kubectl -n kube-system edit configmap %s", s, err, s.name)
 	}
+	return nil
 }

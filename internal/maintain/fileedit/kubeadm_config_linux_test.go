@@ -44,9 +44,11 @@ func (r *rig) wantVerbosity(level string) {
 }
 
 // addNode adds cp-2, whose scheduler has some more flags.
-func (r *rig) addNode(flags ...string) {
+func (r *rig) addNode(flags ...string) { r.addNodeWithReadiness(corev1.ConditionTrue, flags...) }
+
+func (r *rig) addNodeWithReadiness(ready corev1.ConditionStatus, flags ...string) {
 	r.SetObject("/api/v1/nodes", `{"items":[{"metadata":{"name":"cp-1"},"status":{"conditions":[{"type":"Ready","status":"True"}]}},{"metadata":{"name":"cp-2"}}]}`)
-	mirror, err := yaml.YAMLToJSON([]byte(r.Manifest("kube-scheduler", flags...)))
+	mirror, err := yaml.YAMLToJSON([]byte(r.Manifest("kube-scheduler", flags...) + "\nstatus: {conditions: [{type: Ready, status: '" + string(ready) + "'}]}"))
 	r.must(err)
 	r.SetObject("/api/v1/namespaces/kube-system/pods/kube-scheduler-cp-2", string(mirror))
 }
@@ -81,6 +83,26 @@ func TestKubeadmsConfigurationWaitsForTheLastNode(t *testing.T) {
 	r.must(r.undo())
 	r.says("kubeadm upgrade may bring the edit back")
 	r.wantVerbosity("4")
+}
+
+func TestANodeThatFailsWithTheEditDoesNotCount(t *testing.T) {
+	t.Parallel()
+	r := newKubeadmRig(t)
+	r.addNodeWithReadiness(corev1.ConditionFalse, "--v=4")
+	r.must(r.fix("manifest kube-scheduler --set-flag v=4"))
+	r.says("node cp-2 shares it")
+	r.wantVerbosity("1")
+}
+
+func TestAnUndoThatEndsAnOutageReachesKubeadmsConfiguration(t *testing.T) {
+	t.Parallel()
+	r := newKubeadmRig(t)
+	r.must(r.fix("manifest kube-scheduler --set-flag v=4"))
+	withEdit := r.Object(kubeadmConfig)
+	r.SetObject(kubeadmConfig, "no answer")
+	r.at["restored"] = func() error { r.SetObject(kubeadmConfig, withEdit); return nil }
+	r.must(r.undo())
+	r.wantVerbosity("1")
 }
 
 // A lateGate lets an edit begin, as a gate does while the API server is down.
