@@ -266,7 +266,6 @@ rbac-defaults:
 ## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
 ## and the output and pictures shown in the docs. A changed picture of the HTML report needs Chromium.
 docs:
-	$(GO) test ./collectors/logs -run TestSignaturesAreUpToDate -update
 	$(GO) run ./cmd/ktriage docs docs
 	$(GO) test ./internal/report -run TestThePublishedSchema -update
 	$(GO) test -tags=grpcnotrace,noetcd ./internal/integration -run 'TestReadmeShows|TestPagesShow|TestPictures' -update

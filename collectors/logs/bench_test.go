@@ -3,6 +3,8 @@ package logs
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // BenchmarkReader reads what a quiet control plane writes, with a line now and
@@ -19,7 +21,7 @@ func BenchmarkReader(b *testing.B) {
 	for i := range 1000 {
 		l := quiet[i%len(quiet)]
 		if i%100 == 0 {
-			l = Signatures[i/100%len(Signatures)].Example[0]
+			l = interpret.Checks()[i/100].Entries[0].Yes[0]
 		}
 		lines = append(lines, []byte(strings.TrimSpace(l)))
 		size += len(l) + 1

@@ -1,33 +1,30 @@
 package logs
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
-func TestEverySignatureKnowsItsExamples(t *testing.T) {
-	seen := map[string]bool{}
-	for _, s := range Signatures {
-		if seen[s.ID] || s.ID == "" || s.Healthy == "" || s.Words == "" || s.Means == "" || s.NextTitle == "" || len(s.Example) == 0 {
-			t.Errorf("%s is there twice, or not whole", s.ID)
+func TestAReaderFindsAnExampleOfEachCheck(t *testing.T) {
+	for _, c := range interpret.Checks() {
+		e := c.Entries[0]
+		if c.ID == interpret.UnclassifiedCheck || c.ID == interpret.HarmlessCheck || e.Has(interpret.Typed) {
+			continue
 		}
-		seen[s.ID] = true
-		for _, e := range s.Example {
-			r := NewReader(string(s.Only) + "/a.log")
-			r.Add([]byte(e))
-			ids := ""
-			for _, h := range r.Log().Hits {
-				ids += h.ID + " "
-			}
-			if patterned := len(s.Any) > 0; strings.Contains(ids, s.ID+" ") != patterned {
-				t.Errorf("%s does not find its example, but %q: %s", s.ID, ids, e)
-			}
+		name := "/a.log"
+		if len(c.Logs) == 1 {
+			name = string(roleOfEmitter(c.Logs[0])) + name
 		}
-		for _, a := range s.Any {
-			if a != strings.ToLower(a) {
-				t.Errorf("%s: %q is not in lower case", s.ID, a)
+		for _, line := range e.Yes {
+			r := NewReader(name)
+			r.Add([]byte(line))
+			if hits := r.Log().Hits; !slices.ContainsFunc(hits, func(h Hit) bool { return h.ID == c.ID }) {
+				t.Errorf("got %+v, want a hit of %s: %s", hits, c.ID, line)
 			}
 		}
 	}
@@ -85,8 +82,8 @@ func TestTheYearComesFromTheTextOrFromWhenTheLogWasRead(t *testing.T) {
 }
 
 func FuzzReader(f *testing.F) {
-	for _, s := range Signatures {
-		for _, e := range s.Example {
+	for _, c := range interpret.Checks() {
+		for _, e := range c.Entries[0].Yes {
 			f.Add([]byte(e))
 		}
 	}

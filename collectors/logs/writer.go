@@ -75,3 +75,11 @@ func (l *Log) FormerName() string {
 	}
 	return cmp.Or(l.Of, l.Name)
 }
+
+// roleOfEmitter returns the control-plane role of an emitter, if it has one.
+func roleOfEmitter(e interpret.Emitter) cluster.Role {
+	if cluster.Role(e).Component() != "" || e == interpret.CloudController {
+		return cluster.Role(e)
+	}
+	return ""
+}

@@ -241,30 +241,3 @@ func toLower(rest []byte) {
 		rest[i] = lowerByte(c)
 	}
 }
-
-// Prefixes returns the lower-case literal with which each of the entry's patterns
-// starts, which may be empty. It compiles nothing.
-func (e *Entry) Prefixes() (out []string) {
-	for _, p := range e.match {
-		s := p.lowered()
-		if i := strings.IndexAny(s, `\.+*?()[{^$`); i >= 0 {
-			s = s[:max(0, i-1)] // the character before a quantifier is optional
-		}
-		out = append(out, s)
-	}
-	return out
-}
-
-// Regexp returns the entry's patterns as one expression, compiled on first use.
-func (e *Entry) Regexp() func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp {
-		if len(e.match) == 0 {
-			return regexp.MustCompile(`$.`) // matches nothing
-		}
-		var sources []string
-		for _, p := range e.match {
-			sources = append(sources, p.source)
-		}
-		return regexp.MustCompile("(?i)" + strings.Join(sources, "|"))
-	})
-}
