@@ -142,7 +142,7 @@ func (g *Gap) Error() string {
 }
 
 // NoTurn is the Detail of a QueueTimeout gap.
-const NoTurn = "the window was over before it was its turn: what was asked before it took too long"
+const NoTurn = "the request was not sent, because earlier requests took too long"
 
 // Gapf makes a Gap.
 func Gapf(r Reason, format string, a ...any) *Gap {

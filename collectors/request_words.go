@@ -62,6 +62,7 @@ var oldWords = [][2]string{
 	{"connected, but TLS was not agreed on within", "the TLS handshake timed out after"},
 	{"no route to it", "no route to host"},
 	{"no credentials could be had", "cannot get credentials"},
+	{"the window was over before it was its turn: what was asked before it took too long", NoTurn},
 }
 
 func rewordOld(detail string) string {

@@ -35,8 +35,8 @@ type Meta struct {
 	// Brief is set if it leaves out what any client of the API gets: another viewpoint has that.
 	Brief bool `json:"brief,omitempty"`
 
-	// Others is read with Nodes. It is a pointer so that Meta stays comparable.
-	Others *[]Node `json:"nodes,omitempty"`
+	// Nodes are the other nodes that the capture holds, or was to hold.
+	Nodes []Node `json:"nodes,omitempty"`
 
 	// Redacted lists what was replaced by something that stands for it; nil in
 	// recordings of before this was done. Left counts the replies that are not

@@ -20,14 +20,6 @@ type Node struct {
 	FoundIn string `json:"foundIn,omitempty"`
 }
 
-// Nodes returns the other nodes that the capture holds, or was to hold.
-func (m Meta) Nodes() []Node {
-	if m.Others == nil {
-		return nil
-	}
-	return *m.Others
-}
-
 // NodeTag is the last alternative URL of a node's requests. It is part of the capture format.
 func NodeTag(name string) string { return "node:" + name }
 

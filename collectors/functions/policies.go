@@ -75,9 +75,9 @@ func foldPolicies(keep func(Policy) bool) collectors.Folder[[]Policy] {
 					bound[name] = b
 				}
 			case *objects.ValidatingAdmissionPolicy:
-				if m := o.MatchConstraints; m != nil {
+				if m := o.Spec.MatchConstraints; m != nil {
 					policies = append(policies, Policy{
-						Name: o.Name, New: o.Generation <= 1, Total: o.AlwaysFails && selectsAll(m), Broad: onlyExempts(m), rules: m.ResourceRules,
+						Name: o.Name, New: o.Generation <= 1, Total: o.Spec.AlwaysFails() && selectsAll(m), Broad: onlyExempts(m), rules: m.ResourceRules,
 					})
 					created[o.Name] = o.CreationTimestamp.Time
 				}

@@ -81,7 +81,7 @@ type CNIConfig struct {
 	// Renamed is the usable file that the plugin has renamed in order to be the only one, if Hides is empty.
 	Renamed string `json:"renamed,omitempty"`
 	// Agents has the usual parts of the name of the DaemonSet that runs its plugin, if it is a well-known one.
-	// Spaces separate them, which keeps this type comparable.
+	// Spaces separate them, as in stored captures and users' rules.
 	Agents string `json:"agents,omitempty"`
 }
 

@@ -42,8 +42,7 @@ type Version struct {
 	// Correction is set for an invalid file whose syntax can be corrected in only one way.
 	Correction *VersionCorrection `json:"correction,omitempty"`
 	// Traces are set for a faulty or recently modified file, except a manifest: see [Node.ManifestTraces].
-	// The pointer keeps Version comparable.
-	Traces *Traces `json:"traces,omitempty" cel:"-"`
+	Traces Traces `json:"traces,omitempty" cel:"-"`
 }
 
 // A VersionBackup is an earlier version of a file, such as config.toml.dpkg-old.
@@ -74,14 +73,6 @@ type Forecast struct {
 
 // IsFaulty reports whether the file's reader cannot load it.
 func (v Version) IsFaulty() bool { return v.Missing || v.Invalid }
-
-// TraceSince is [Traces.Since] for the file's traces.
-func (v Version) TraceSince(saved time.Time) *Trace {
-	if v.Traces == nil {
-		return nil
-	}
-	return v.Traces.Since(saved)
-}
 
 // IsLost reports whether nothing is left of the file's content.
 func (v Version) IsLost() bool { return v.Missing || v.Digest == TextDigest(nil) }

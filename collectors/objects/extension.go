@@ -108,10 +108,8 @@ func jsonKind[I any, PI interface {
 type ValidatingAdmissionPolicy struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`
-	Spec              struct {
-		FailurePolicy string `json:"failurePolicy,omitempty"` // "Fail" if empty
-	} `json:"spec"`
-	Status struct {
+	Spec              PolicySpec `json:"spec"`
+	Status            struct {
 		TypeChecking *struct {
 			ExpressionWarnings []struct {
 				FieldRef string `json:"fieldRef"`
@@ -119,26 +117,14 @@ type ValidatingAdmissionPolicy struct {
 			} `json:"expressionWarnings,omitempty"`
 		} `json:"typeChecking,omitempty"`
 	} `json:"status"`
-
-	// MatchConstraints is spec.matchConstraints. A new field in Spec would change that field's type, which is released API.
-	MatchConstraints *admissionv1.MatchResources `json:"-"`
-	// AlwaysFails is set if a validation is the constant false, and no match condition or parameter can skip it.
-	AlwaysFails bool `json:"-"`
 }
 
-// barePolicy has no JSON methods.
-type barePolicy ValidatingAdmissionPolicy
-
-// A wirePolicy's Spec hides that of the policy.
-type wirePolicy struct {
-	barePolicy
-	Spec struct {
-		FailurePolicy    string                      `json:"failurePolicy,omitempty"`
-		MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
-		MatchConditions  []struct{}                  `json:"matchConditions,omitempty"`
-		ParamKind        *struct{}                   `json:"paramKind,omitempty"`
-		Validations      []validation                `json:"validations,omitempty"`
-	} `json:"spec"`
+// A PolicySpec says which requests a policy matches, and whether it denies them all.
+type PolicySpec struct {
+	FailurePolicy    string                      `json:"failurePolicy,omitempty"` // "Fail" if empty
+	MatchConstraints *admissionv1.MatchResources `json:"matchConstraints,omitempty"`
+	// Validations has only the constant false, and only if no match condition or parameter can skip it.
+	Validations []validation `json:"validations,omitempty"`
 }
 
 type validation struct {
@@ -147,22 +133,21 @@ type validation struct {
 
 func (v validation) isFalse() bool { return strings.TrimSpace(v.Expression) == "false" }
 
-// MarshalJSON writes MatchConstraints and AlwaysFails into the spec.
-func (p ValidatingAdmissionPolicy) MarshalJSON() ([]byte, error) {
-	w := wirePolicy{barePolicy: barePolicy(p)}
-	w.Spec.FailurePolicy, w.Spec.MatchConstraints = p.Spec.FailurePolicy, p.MatchConstraints
-	if p.AlwaysFails {
-		w.Spec.Validations = []validation{{"false"}}
-	}
-	return json.Marshal(w)
-}
+// AlwaysFails reports whether every request that the policy matches fails its validation.
+func (s PolicySpec) AlwaysFails() bool { return len(s.Validations) > 0 }
 
-// UnmarshalJSON reads MatchConstraints and AlwaysFails from the spec.
-func (p *ValidatingAdmissionPolicy) UnmarshalJSON(b []byte) error {
-	var w wirePolicy
-	err := json.Unmarshal(b, &w)
-	*p = ValidatingAdmissionPolicy(w.barePolicy)
-	p.Spec.FailurePolicy, p.MatchConstraints = w.Spec.FailurePolicy, w.Spec.MatchConstraints
-	p.AlwaysFails = len(w.Spec.MatchConditions) == 0 && w.Spec.ParamKind == nil && slices.ContainsFunc(w.Spec.Validations, validation.isFalse)
+// UnmarshalJSON drops the expressions, which may hold anything and must stay out of captures.
+func (s *PolicySpec) UnmarshalJSON(b []byte) error {
+	type plain PolicySpec
+	var all struct {
+		plain
+		MatchConditions []struct{} `json:"matchConditions"`
+		ParamKind       *struct{}  `json:"paramKind"`
+	}
+	err := json.Unmarshal(b, &all)
+	*s = PolicySpec{FailurePolicy: all.FailurePolicy, MatchConstraints: all.MatchConstraints}
+	if len(all.MatchConditions) == 0 && all.ParamKind == nil && slices.ContainsFunc(all.Validations, validation.isFalse) {
+		s.Validations = []validation{{"false"}}
+	}
 	return err
 }

@@ -31,7 +31,7 @@ type nodeCapture struct {
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.
 func nodesIn(rec *capture.Recording) (out []nodeCapture) {
-	for _, n := range rec.Meta.Nodes() {
+	for _, n := range rec.Meta.Nodes {
 		c := nodeCapture{Node: n, rec: rec.Of(n)}
 		if c.rec == nil && c.Gap == nil {
 			c.Gap = collectors.Gapf(collectors.Malformed, "the capture has no data of this node")
@@ -168,7 +168,7 @@ func (x sighting) end() time.Time { return x.ended().Add(-x.ahead) }
 // viewpoints lists the nodes that it was taken on, with "" for a workstation.
 func (x sighting) viewpoints() []string {
 	out := []string{x.node}
-	for _, n := range x.rec.Meta.Nodes() {
+	for _, n := range x.rec.Meta.Nodes {
 		if n.Meta != nil {
 			out = append(out, n.Name)
 		}
@@ -235,7 +235,7 @@ func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*
 			ahead = significant(x.ahead - base.ahead)
 		}
 		meta := x.rec.Meta
-		meta.Others, meta.Episode = nil, nil
+		meta.Nodes, meta.Episode = nil, nil
 		o.nodes = append(o.nodes, nodeCapture{Node: capture.Node{Name: x.node, AheadSeconds: ahead.Seconds(), Meta: &meta},
 			rec: x.rec})
 		for _, n := range nodesIn(x.rec) {

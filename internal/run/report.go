@@ -140,10 +140,9 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 		return diagnosed{meta: m}
 	}
 	cost := m.Cost
-	m.Others = nil
+	m.Nodes = nil
 	for _, n := range nodes {
-		others := append(m.Nodes(), n.Node)
-		if m.Others = &others; n.Meta != nil {
+		if m.Nodes = append(m.Nodes, n.Node); n.Meta != nil {
 			cost.Requests, cost.Bytes = cost.Requests+n.Meta.Cost.Requests, cost.Bytes+n.Meta.Cost.Bytes
 		}
 	}

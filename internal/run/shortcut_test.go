@@ -24,7 +24,7 @@ import (
 // It has the least that a live run could have: only what it awaits, and no second sample.
 func evaluateEarly(t testing.TB, name string) (Result, bool) {
 	s := newStage(t, name)
-	if s.Meta.Others != nil { // --ssh keeps the window
+	if s.Meta.Nodes != nil { // --ssh keeps the window
 		return Result{}, false
 	}
 	spec := Spec{Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All(), shortcut: newShortcut()}

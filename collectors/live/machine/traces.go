@@ -60,17 +60,6 @@ func (s traceSearch) of(v host.Version, inUse []host.Version) host.Traces {
 	return sortedBefore(traces, damaged)
 }
 
-// ofRecent returns the traces of a faulty or recently modified file, or nil if it has none.
-func (s traceSearch) ofRecent(v host.Version, inUse []host.Version) *host.Traces {
-	if !v.IsFaulty() && time.Since(v.Modified) >= recentlyModified {
-		return nil
-	}
-	if traces := s.of(v, inUse); len(traces) > 0 {
-		return &traces
-	}
-	return nil
-}
-
 // ofManifests returns the traces of the manifests that are missing or invalid.
 func (s traceSearch) ofManifests(lost []host.Role) (all []host.LostManifest) {
 	for _, r := range lost {

@@ -52,7 +52,9 @@ func (s *Source) addVersions(n host.Node, files *host.Files) {
 		}
 		if v.Type != host.ManifestFile { // backups and findManifestCopies search for those
 			v.Backup = search.newestOf(n, v)
-			v.Traces = traces.ofRecent(v, all)
+			if v.IsFaulty() || time.Since(v.Modified) < recentlyModified {
+				v.Traces = traces.of(v, all)
+			}
 		}
 		v.HasCredential = s.mustStayOnNode(v.Type, text)
 		files.Versions = append(files.Versions, v)

@@ -154,7 +154,7 @@ func (all Nodes) Changes(record *healthy.Record) (changes []Change) {
 				v.Invalid = true
 			}
 			if v.Type == host.ManifestFile {
-				v.Traces = new(n.Node.ManifestTraces(v.Role))
+				v.Traces = n.Node.ManifestTraces(v.Role)
 			}
 			good := all.goodVersion(n, v, record)
 			if good.Source == baseline.None || good.Digest == v.Digest {
@@ -218,12 +218,12 @@ func backupOf(v host.Version) Copy {
 // recordedOrNewer returns the content that a healthy run saw at some time, unless another source has what the file held later.
 func (all Nodes) recordedOrNewer(n Node, v host.Version, p *healthy.Part, record *healthy.Record) Copy {
 	seen := record.SeenAt(p)
-	mayHaveChanged := v.TraceSince(seen) != nil
+	mayHaveChanged := v.Traces.Since(seen) != nil
 	if b := v.Backup; b != nil && b.Saved.After(seen) {
 		hasEarlierContent := !b.Modified.IsZero() && b.Modified.Before(p.Changed) // an old copy that was moved
 		// The backup of a valid file may be from a failed attempt to repair it.
 		hasLaterContent := b.Digest != p.File.Digest && (v.IsFaulty() || v.IsLost())
-		followsChange := mayHaveChanged && v.TraceSince(b.Saved) == nil
+		followsChange := mayHaveChanged && v.Traces.Since(b.Saved) == nil
 		if !hasEarlierContent && (hasLaterContent || followsChange) {
 			return backupOf(v)
 		}
@@ -281,7 +281,7 @@ func (n Node) withDirectory(v host.Version) host.Version {
 		if dir.Role != v.Role || dir.Path != path.Dir(v.Path) {
 			continue
 		}
-		v.Traces = &dir.Traces
+		v.Traces = dir.Traces
 		if i := slices.IndexFunc(dir.Copies, func(c host.VersionBackup) bool { return strings.HasPrefix(path.Base(c.Path), stem+".") }); i >= 0 {
 			v.Backup = &dir.Copies[i]
 		}

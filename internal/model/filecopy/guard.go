@@ -43,7 +43,7 @@ func (x Change) forecast(textOf func(digest string) (string, bool)) (_ host.Fore
 	if x.Type == host.ManifestFile && x.IsFaulty() { // the edit may find the mirror pod in etcd
 		return host.Forecast{}, nil
 	}
-	laterChange := x.TraceSince(x.Saved())
+	laterChange := x.Traces.Since(x.Saved())
 	if x.IsLost() && laterChange != nil {
 		return host.Forecast{}, laterChange
 	}

@@ -39,7 +39,7 @@ func TestALostFileNeedsACopyFromAfterItsLastChange(t *testing.T) {
 		"the node had its own settings": {replicas: []host.Version{changed, changed}, theyHad: "plain", want: "recorded", isOutdated: true},
 		"the replicas lack it":          {replicas: []host.Version{unchanged, unchanged}, want: "recorded", isOutdated: true},
 	} {
-		lost := host.Version{Role: host.APIServer, Type: host.ComponentFile, Path: policy, Missing: true, Backup: tt.backup, Traces: new(restartedAgo(30 * time.Minute))}
+		lost := host.Version{Role: host.APIServer, Type: host.ComponentFile, Path: policy, Missing: true, Backup: tt.backup, Traces: restartedAgo(30 * time.Minute)}
 		record := recordOf(healthy.File{Path: policy, Digest: "recorded"})
 		record.Setup.Parts[0].Changed = now.Add(-2 * time.Hour)
 		all := Nodes{node("cp-1", lost)}

@@ -181,7 +181,7 @@ func clearUncompared(o objects.Object) {
 			clearPath(w.ClientConfig)
 		}
 	case *objects.ValidatingAdmissionPolicy:
-		clearPolicy(o.MatchConstraints)
+		clearPolicy(o.Spec.MatchConstraints)
 	case *admissionv1.ValidatingAdmissionPolicyBinding:
 		o.Spec.ParamRef = nil
 		clearPolicy(o.Spec.MatchResources)

@@ -109,7 +109,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit, Beside: i.values(d.Aspect)}
 		x.Fit = fitOf(d, ds, x.Beside)
-		x.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.TraceSince(d.Healthy) != nil })
+		x.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.Traces.Since(d.Healthy) != nil })
 		_, needed := setup.Serves(i.Program, d.Name)
 		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {

@@ -42,7 +42,7 @@ func Show(s *layout.Screen, file string, rec *capture.Recording) {
 	s.Row("Capture", file, fmt.Sprintf("ktriage %s took it at %s, and sampled for %s.", m.Tool, m.StartedAt.UTC().Format(time.RFC3339),
 		checks.Span(time.Duration(m.WindowSeconds*float64(time.Second)))))
 	var nodes []string
-	for _, n := range m.Nodes() {
+	for _, n := range m.Nodes {
 		switch {
 		case n.Meta != nil:
 			nodes = append(nodes, n.Name)
