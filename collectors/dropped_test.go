@@ -18,7 +18,7 @@ func TestOnlyADroppedMetricThatIsReadIsAGap(t *testing.T) {
 		gap  bool
 	}{
 		"a dropped counter":       {func(s *metrics.Set) { s.Sum("errors_total") }, true},
-		"dropped buckets":         {func(s *metrics.Set) { s.Histogram("wait") }, true},
+		"dropped buckets":         {func(s *metrics.Set) { metrics.Window{Last: s, Broken: "one sample"}.Latency("wait") }, true},
 		"the count that was kept": {func(s *metrics.Set) { s.Sum("wait_count") }, false},
 		"an alias that was kept":  {func(s *metrics.Set) { s.Sum(s.First("old_total", "new_total")) }, false},
 		"a counter not yet born":  {func(s *metrics.Set) { s.Sum("panics_total") }, false},

@@ -164,9 +164,6 @@ const (
 	secondFailed = "the second sample failed: "
 )
 
-// FailedLook returns g.Cause.
-func (g *Gap) FailedLook() *Gap { return g.Cause }
-
 // ReadWindow makes the Window of the replies to Scrapes, in a fact that is
 // Partial. One look of the two is enough for a Window without comparison.
 func ReadWindow(rs []Answered) (metrics.Window, error) {

@@ -35,9 +35,6 @@ var loadSizes = map[string]WriteLoad{
 	"xl": {Size: "xl", Rate: 15000, Workers: 1000},
 }
 
-// LoadSizes lists the sizes, the smallest first.
-var LoadSizes = []string{"s", "m", "l", "xl"}
-
 // Bounds of a load, and what one of its writes takes.
 const (
 	MaxLoad   = time.Minute // as long as etcdctl's takes

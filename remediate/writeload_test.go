@@ -14,7 +14,7 @@ import (
 )
 
 func TestWriteLoadIsBounded(t *testing.T) {
-	for _, size := range LoadSizes {
+	for size := range loadSizes {
 		l, err := NewWriteLoad(size, MaxLoad, "/x/")
 		if err != nil || l.Writes() != l.Rate*60 || l.Bytes() < int64(l.Writes())*(LoadKey+LoadValue) {
 			t.Errorf("%s: got %+v, %v", size, l, err)

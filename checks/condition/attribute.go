@@ -66,7 +66,6 @@ const (
 	NeedsPeers Flag = "needs-peers" // unknown because no other member responded
 	Serial     Flag = "serial"      // its delay adds to that of other entities in the same condition
 	Ongoing    Flag = "ongoing"     // the message keeps recurring
-	Ceased     Flag = "ceased"      // no longer set: see [Observation.Ended]
 	Split      Flag = "split"       // the etcd members form more than one cluster
 	Previous   Flag = "previous"    // the message is from before the last restart
 	Failure    Flag = "failure"     // something failed with it, although the condition can hold without harm
@@ -178,13 +177,3 @@ const (
 	InStorage   Quantity = "in-storage"   // in requests to etcd
 	InServer    Quantity = "in-server"    // the rest: CPU, authorization, encoding and the watch cache
 )
-
-// CauseRank is the Rank from which a message used to name a cause.
-//
-// Deprecated: compare [Observation.Says] with [Suggests] or [NamesCause].
-const CauseRank = 65
-
-// ReasonRank is the Rank from which a message used to say why an operation failed.
-//
-// Deprecated: compare [Observation.Says] with [GivesReason].
-const ReasonRank = 56

@@ -29,7 +29,6 @@ const (
 	RefCertificate RefKind = "certificate"
 	RefWebhook     RefKind = "webhook"  // one entry of a webhook configuration
 	RefResource    RefKind = "resource" // all objects of an API resource
-	RefClient      RefKind = "client"   // of the API server
 	RefAddress     RefKind = "address"
 )
 

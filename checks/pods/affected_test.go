@@ -42,7 +42,7 @@ status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reas
 		pod("large", "Unschedulable", "0/2 nodes are available: 2 Insufficient cpu.")+"---\n"+
 		pod("db", "SchedulerError", `running PreBind plugin "VolumeBinding": binding volumes: context deadline exceeded`), Unschedulable)
 	var owners []string
-	for _, p := range diagnose.Diagnose(findings).Problems {
+	for _, p := range new(diagnose.Run).Diagnose(findings).Problems {
 		owners = append(owners, identity.Of(p.Root).Owner.Name)
 	}
 	if slices.Sort(owners); !slices.Equal(owners, []string{"db", "large"}) {

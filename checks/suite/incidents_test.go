@@ -158,7 +158,7 @@ func compare(t *testing.T, want incident, findings []checks.Finding) {
 				t.Errorf("%s does not say %q: %s", s.check, w, text)
 			}
 		}
-		if d := diagnose.Diagnose(findings); n == 0 && s.status.Bad() && (len(d.Problems) == 0 || d.Problems[0].Root.Check != s.check) {
+		if d := new(diagnose.Run).Diagnose(findings); n == 0 && s.status.Bad() && (len(d.Problems) == 0 || d.Problems[0].Root.Check != s.check) {
 			t.Errorf("the first problem is not %s%s", s.check, first(d))
 		}
 	}

@@ -69,20 +69,6 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Good != ""
 }
 
-// Changed is OfChange for the first of an instance's differences that is in a file, or else for the file.
-//
-// Deprecated: use [OfChange].
-func Changed(i *sibling.Instance, file string, at, now time.Time, ds []sibling.Difference) (checks.Finding, bool) {
-	x := sibling.Change{Program: i.Program, Nodes: []string{i.Node}}
-	if n := slices.IndexFunc(ds, func(d sibling.Difference) bool { return d.File == file }); n >= 0 {
-		x.Difference = ds[n]
-	} else {
-		x.Difference, x.Edit = sibling.Difference{Aspect: sibling.Files, Name: file, File: file}, setup.Touched
-	}
-	x.Changed = at
-	return OfChange(x, now)
-}
-
 func settingID(x sibling.Change) string {
 	switch {
 	case x.Aspect == sibling.Files:

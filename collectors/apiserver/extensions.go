@@ -18,14 +18,12 @@ func tally(w metrics.Window, name string, key metrics.Key[string]) Tally {
 }
 
 const (
-	vapChecks    = "apiserver_validating_admission_policy_check_total"
-	mapChecks    = "apiserver_mutating_admission_policy_check_total"
-	matchErrors  = "apiserver_admission_match_condition_evaluation_errors_total"
-	unavailable  = "aggregator_unavailable_apiservice_total"
-	openapiV2    = "apiextensions_openapi_v2_regeneration_count"
-	podSecurity  = "pod_security_evaluations_total"
-	webhookSAN   = "apiserver_webhooks_x509_missing_san_total"
-	aggregateSAN = "apiserver_kube_aggregator_x509_missing_san_total"
+	vapChecks   = "apiserver_validating_admission_policy_check_total"
+	mapChecks   = "apiserver_mutating_admission_policy_check_total"
+	matchErrors = "apiserver_admission_match_condition_evaluation_errors_total"
+	unavailable = "aggregator_unavailable_apiservice_total"
+	openapiV2   = "apiextensions_openapi_v2_regeneration_count"
+	podSecurity = "pod_security_evaluations_total"
 )
 
 // PolicyErrors is how often each admission policy, or a webhook's match
@@ -98,15 +96,3 @@ var SecurityDenials = windowFact("apiserver.pod-security", "how many objects pod
 		}), nil
 	},
 	metrics.Select{Name: podSecurity, By: []string{"decision", "mode"}})
-
-// MissingNames is how many certificates of webhooks and of extension API servers
-// each instance refused or met that have no name but the old common one.
-var MissingNames = windowFact("apiserver.missing-names", "how often each instance met a webhook's or extension's certificate without any subject alternative name",
-	func(w metrics.Window) (Tally, error) {
-		t := tally(w, webhookSAN, func(metrics.Series) (string, bool) { return "webhooks", true })
-		for k, g := range metrics.Growths(w, aggregateSAN, func(metrics.Series) (string, bool) { return "APIServices", true }) {
-			t.By[k] = g
-		}
-		return t, nil
-	},
-	metrics.Select{Name: webhookSAN}, metrics.Select{Name: aggregateSAN})

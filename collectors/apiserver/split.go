@@ -11,9 +11,6 @@ type Split struct {
 	Total, Queue, Admission, Storage float64
 }
 
-// Rest is the time that no part accounts for.
-func (s Split) Rest() float64 { return max(0, s.Total-s.Queue-s.Admission-s.Storage) }
-
 // RequestTime has the totals of [RequestStages] for all requests but the long-running ones. No check reads it.
 var RequestTime = windowFact("apiserver.request-time", "how long each instance's requests waited for a seat, for admission webhooks and for etcd",
 	func(w metrics.Window) (Split, error) {

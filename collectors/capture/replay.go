@@ -213,6 +213,3 @@ func (rec *Recording) All() iter.Seq[Record] {
 		}
 	}
 }
-
-// Records counts what the recording holds.
-func (rec *Recording) Records() int { return len(rec.records) }

@@ -116,9 +116,3 @@ func (r Rule) Random() bool { return r.option("--probability", "--every") != "" 
 
 // NamesPort reports whether the rule is about particular destination ports.
 func (r Rule) NamesPort() bool { return r.ports() != "" }
-
-// SparesLoopback reports whether the rule spares the loopback interface.
-func (r Rule) SparesLoopback() bool {
-	i := slices.IndexFunc(r.Spec, func(w string) bool { return w == "-i" || w == "-o" })
-	return i >= 0 && (r.option("-i", "-o") == "lo") == (i > 0 && r.Spec[i-1] == "!")
-}

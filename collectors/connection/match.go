@@ -26,14 +26,6 @@ const (
 	always
 )
 
-// Stops reports whether the rule, taken alone, singles the packet out by address, port or length.
-//
-// Deprecated: [Table.Blocks] also follows the jumps and the rules before it.
-func (r Rule) Stops(p Packet) bool {
-	m, specific := r.match(p)
-	return m >= sometimes && specific && (r.Chain != "INPUT" || p.Inbound) && (r.Chain != "OUTPUT" || !p.Inbound)
-}
-
 // match also reports whether the rule singles the packet out, by address, port, length or chance.
 func (r Rule) match(p Packet) (m outcome, specific bool) {
 	m = always

@@ -91,16 +91,6 @@ func (f Files) Of(r Role, flag string) (File, bool) {
 	return File{}, false
 }
 
-// Flags are those that name files, by role.
-//
-// Deprecated: IsInputFile recognises all such flags.
-var Flags = map[Role][]string{
-	Etcd:        {"cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file"},
-	APIServer:   {"client-ca-file", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "kubelet-client-certificate", "kubelet-client-key", "proxy-client-cert-file", "proxy-client-key-file", "requestheader-client-ca-file", "service-account-key-file", "service-account-signing-key-file", "tls-cert-file", "tls-private-key-file", "encryption-provider-config", "audit-policy-file"},
-	Controllers: {"kubeconfig", "cluster-signing-cert-file", "cluster-signing-key-file", "root-ca-file", "service-account-private-key-file"},
-	Scheduler:   {"kubeconfig", "config"},
-}
-
 // Named is what of these is there.
 var Named = &collectors.Fact[Files]{
 	ID:      "host.files",

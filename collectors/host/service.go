@@ -79,11 +79,6 @@ func (r Role) profile() *distro.Profile {
 	return distro.Named(string(l.Distribution))
 }
 
-// HomeBy is the folder of the distribution's files on a node with such a configuration.
-//
-// Deprecated: it ignores drop-in files. Use [ReadConfig].
-func (l Layout) HomeBy(config []byte) string { return cmp.Or(Setting(config, "data-dir"), l.Home) }
-
 // LayoutOf returns that of a service; false for what kubeadm has.
 func LayoutOf(r Role) (Layout, bool) {
 	i := slices.IndexFunc(Layouts, func(l Layout) bool { return l.Role == r })

@@ -67,9 +67,6 @@ var purposes = []purpose{
 // WritePath reports whether the API server cannot write without the certificate.
 func (u Use) WritePath() bool { return u.importance == writePath }
 
-// OfPeople reports whether people use it, and the control plane does not.
-func (u Use) OfPeople() bool { return u.importance == people }
-
 // Programs lists the programs that fail when the certificate expires.
 func (u Use) Programs() []string { return strings.Fields(u.programs) }
 

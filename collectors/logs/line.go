@@ -43,13 +43,6 @@ func lineOf(l logline.Line) Line {
 	return out
 }
 
-// Looks reports whether a line looks like one of a log, or like what a client
-// prints when a request fails.
-func Looks(line string) bool {
-	l := logline.Parse(line)
-	return l.Format != logline.Text || l.Level >= logline.Error || l.Emitter != ""
-}
-
 // Dated puts a time without a year into the year that makes it the latest that
 // is less than a day after ref: clocks differ, and klog has no year. A time before
 // the year 0 precedes a New Year in its log, and stays that many years earlier.

@@ -225,17 +225,6 @@ func (h Hit) Mild() bool {
 	return e != nil && h.Worst > 0 && h.Worst < e.Slow
 }
 
-// Cause is the most frequent of the causes that the lines give.
-func (h Hit) Cause() string {
-	best := ""
-	for c, n := range h.Causes {
-		if n > h.Causes[best] || n == h.Causes[best] && c < best {
-			best = c
-		}
-	}
-	return best
-}
-
 // A Tally is all logs that there are.
 type Tally struct {
 	Logs   []Log    `json:"logs"`

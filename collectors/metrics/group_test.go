@@ -111,7 +111,7 @@ func TestHistogramsThatAreCutOff(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		h, ok := set.Histogram("h")
+		h, ok := histograms(set, "h", together(nil))[struct{}{}]
 		if ok != (c.count != 0) || ok && (h.Count != c.count || !math.IsInf(h.Buckets[len(h.Buckets)-1].LE, 1)) {
 			t.Errorf("%s: %v %+v, want a count of %v", c.name, ok, h, c.count)
 		}

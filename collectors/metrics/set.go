@@ -150,13 +150,6 @@ func (s *Set) Values(name, label string, ms ...Match) []string {
 	return slices.Sorted(maps.Keys(seen))
 }
 
-// Histogram adds up the histograms of a family that match. It is false if none
-// does.
-func (s *Set) Histogram(name string, ms ...Match) (Histogram, bool) {
-	h, ok := histograms(s, name, together(ms))[struct{}{}]
-	return h, ok
-}
-
 // together is the key of one group, of the series that match.
 func together(ms []Match) Key[struct{}] {
 	return func(s Series) (struct{}, bool) { return struct{}{}, matches(s, ms) }

@@ -17,22 +17,6 @@ type Reason struct {
 	Detail string // what the pod and the nodes add to it; see [Waiter.Explain]
 }
 
-// Words writes a reason as "insufficient cpu on 3 nodes". A caller may word the number of nodes itself.
-func (r Reason) Words(nodes string) string {
-	s := r.Text
-	if r.Nodes > 0 {
-		count := strconv.Itoa(r.Nodes) + " nodes"
-		if r.Nodes == 1 {
-			count = "1 node"
-		}
-		s += " on " + cmp.Or(nodes, count)
-	}
-	if r.Detail != "" {
-		s += " (" + r.Detail + ")"
-	}
-	return s
-}
-
 // conditionTaints are the taints behind the node conditions that schedulers up to 1.17 named.
 var conditionTaints = map[string]string{
 	"disk pressure": kube.DiskPressureTaint, "memory pressure": kube.MemoryPressureTaint,

@@ -29,7 +29,7 @@ func firstRepairs(t *testing.T, text string, check *checks.Check) (repairs [][]a
 		Snapshot:  collectors.Collect(t.Context(), nothing, checktest.Now, 0, collectors.Options{}).Snapshot,
 		Checks:    []*checks.Check{check},
 		Findings:  findings,
-		Diagnosis: diagnose.Diagnose(findings),
+		Diagnosis: new(diagnose.Run).Diagnose(findings),
 	}
 	for _, problem := range run.Diagnosis.Problems {
 		var repair []advice.Step

@@ -114,7 +114,6 @@ type Profile struct {
 
 // The plugins of the default profile that filter, in the order they are asked.
 const (
-	SchedulingGates      = "SchedulingGates"
 	NodeName             = "NodeName"
 	NodeUnschedulable    = "NodeUnschedulable"
 	TaintToleration      = "TaintToleration"

@@ -52,7 +52,7 @@ func TestAnExplainedGapIsNoWorseThanItsCause(t *testing.T) {
 }
 
 func diagnosed(r Run) *Report {
-	r.Diagnosis = diagnose.Diagnose(r.Findings)
+	r.Diagnosis = new(diagnose.Run).Diagnose(r.Findings)
 	return New(r)
 }
 

@@ -77,7 +77,11 @@ func schema(t *testing.T, closed bool) []byte {
 		Mapper: func(of reflect.Type) *jsonschema.Schema {
 			switch of {
 			case reflect.TypeFor[checks.Status]():
-				return words(checks.Statuses()...)
+				var statuses []string
+				for s := range checks.Suppressed + 1 {
+					statuses = append(statuses, s.String())
+				}
+				return words(statuses...)
 			case reflect.TypeFor[checks.Basis]():
 				return words(string(checks.OverWindow), string(checks.OverLifetime), string(checks.AtInstant))
 			case reflect.TypeFor[collectors.Target]():

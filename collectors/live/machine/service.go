@@ -55,10 +55,6 @@ func (s *Source) serviceConfig(file string) host.Config {
 	})
 }
 
-// HasService reports whether a machine is a control-plane node of a distribution that
-// differs from kubeadm.
-func HasService(c Config) bool { return newSource(c, nil).service() != nil }
-
 // etcdIn is the command line that an etcd with its data in a folder would have;
 // none if there is no data.
 func (s *Source) etcdIn(dir string) []string {

@@ -134,6 +134,3 @@ func (w Walk) Requests(facts []collectors.Any) []collectors.Request {
 
 // at is when the model cluster is looked at. Nothing in it depends on the time.
 var at = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-
-// Snapshot is what the model cluster answered.
-func (w Walk) Snapshot() *collectors.Snapshot { return w.snapshot }

@@ -363,3 +363,6 @@ func TestARevisedCauseNoLongerExplains(t *testing.T) {
 		})
 	}
 }
+
+// Diagnose is [Run.Diagnose] for findings alone.
+func Diagnose(findings []checks.Finding) Diagnosis { return Run{}.Diagnose(findings) }

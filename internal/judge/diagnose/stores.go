@@ -23,9 +23,6 @@ type Run struct {
 	At      time.Time
 }
 
-// Diagnose is [Run.Diagnose] for findings alone.
-func Diagnose(findings []checks.Finding) Diagnosis { return Run{}.Diagnose(findings) }
-
 // Diagnose groups findings into problems. Each etcd of --etcd-servers-overrides is diagnosed by itself: its quorum,
 // alarms and latency neither explain nor rule out anything about the main one.
 func (r Run) Diagnose(findings []checks.Finding) Diagnosis {

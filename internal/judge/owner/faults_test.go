@@ -43,7 +43,7 @@ func TestANotReadyNodeExplainsTheBackendOnIt(t *testing.T) {
 		x := examined{duty: serving}
 		x.Pod, x.Nodes = &operator.Pod{Node: tc.nodes[0], State: tc.state}, tc.nodes
 		x.deferToNodes(findings, &findings[1], fault{defect: tc.defect})
-		if got := len(diagnose.Diagnose(findings).Problems); got != tc.problems {
+		if got := len(new(diagnose.Run).Diagnose(findings).Problems); got != tc.problems {
 			t.Errorf("%s: got %d problems, want %d", tc.name, got, tc.problems)
 		}
 	}

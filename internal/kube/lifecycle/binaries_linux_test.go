@@ -166,7 +166,7 @@ func (b binary) checkFlags(exit, unknown string) {
 func (b binary) checkGates() {
 	var on, off []string
 	refused := 0
-	for _, g := range Gates(b.program) {
+	for _, g := range gatesOf(b.program) {
 		if g.Name == "OrderedNamespaceDeletion" {
 			g.Added = 32 // it was backported to later patches of 1.30 and 1.31 than the packaged ones
 		}
@@ -220,7 +220,7 @@ kubernetesVersion: v1.%d.0
 		b.expect(span.In(b.minor), "API spec", "config", "validate", config(r.name, ""))
 	}
 	api := ConfigVersions(Kubeadm, b.minor)[0]
-	for _, g := range Gates(Kubeadm) {
+	for _, g := range gatesOf(Kubeadm) {
 		for _, value := range []bool{false, true} {
 			b.expect(!g.Refuses(b.minor, value), g.Name+" is not a valid feature name", "config", "validate", config(api, fmt.Sprintf("featureGates: {%s: %t}", g.Name, value)))
 		}
@@ -230,3 +230,6 @@ kubernetesVersion: v1.%d.0
 		b.Errorf("kubeadm installs no etcd of the minor version of %s: %s", want, out)
 	}
 }
+
+// gatesOf returns the feature gates that a program has in any release, by name.
+func gatesOf(p Program) []Gate { return all(p.gates(), row.gate) }

@@ -115,9 +115,6 @@ func (g Gate) Refuses(minor int, value bool) bool {
 // LookupGate finds a feature gate. kubeadm and etcd have their own, and the other programs share theirs.
 func LookupGate(p Program, name string) (Gate, bool) { return find(p.gates(), name, row.gate) }
 
-// Gates returns the feature gates that a program has in any release, by name.
-func Gates(p Program) []Gate { return all(p.gates(), row.gate) }
-
 func (p Program) gates() string {
 	if slices.Contains([]Program{APIServer, ControllerManager, Scheduler, Kubelet, Proxy}, p) {
 		return "gates kubernetes"

@@ -35,7 +35,7 @@ func Observed(fs []checks.Finding) []checks.Finding {
 
 // New diagnoses the findings of a run and makes its report.
 func New(r report.Run) *report.Report {
-	r.Diagnosis = diagnose.Diagnose(r.Findings)
+	r.Diagnosis = new(diagnose.Run).Diagnose(r.Findings)
 	return report.New(r)
 }
 
