@@ -7,7 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"mvdan.cc/sh/v3/shell"
+
 	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/cli"
+	"github.com/ktriage/ktriage/remediate"
 )
 
 func TestCommandsAndFlags(t *testing.T) {
@@ -21,6 +26,54 @@ func TestCommandsAndFlags(t *testing.T) {
 		}
 	}
 }
+
+// commands.txt has the arguments of each command line in the manual. They are parsed, and never run.
+func TestCommandLinesOfTheManual(t *testing.T) {
+	for line := range strings.Lines(read(t, newest.file("commands.txt"))) {
+		if err := parse(line); err != nil {
+			t.Errorf("ktriage %s: %v", strings.TrimSpace(line), err)
+		}
+	}
+	for _, line := range []string{"gone", "etcd gone", "fix gone", "doctor --gone", "doctor --timeout soon", "version now"} {
+		if parse(line) == nil {
+			t.Errorf("ktriage %s parses", line)
+		}
+	}
+}
+
+func parse(line string) error {
+	args, err := shell.Fields(line, func(string) string { return "" })
+	if err != nil {
+		return err
+	}
+	root := cli.Commands()
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	cmd, args, err := root.Find(args)
+	if err != nil {
+		return err
+	}
+	cmd.InitDefaultHelpFlag()
+	if err := cmd.ParseFlags(args); err != nil {
+		return err
+	}
+	args = cmd.Flags().Args()
+	if len(args) == 0 { // prose names commands without their arguments
+		return nil
+	}
+	if _, isRecipe := remediate.Find(args[0]); cmd.HasSubCommands() && !isRecipe { // a group rejects them only when it runs
+		return fmt.Errorf("unknown command %q", args[0])
+	}
+	return cmd.ValidateArgs(args)
+}
+
+// The manual shows these Go names besides those in its examples.
+var (
+	_ = suite.All
+	_ = live.New
+	_ = remediate.Recipes
+	_ = (*remediate.Recipe).Make
+)
 
 func TestCheckIDsAndThresholds(t *testing.T) {
 	have := map[string]bool{}
