@@ -11,11 +11,15 @@ ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 export CGO_ENABLED := 0
 export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -vet=off
 
-.PHONY: help build size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
+.PHONY: help build install size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
 
 ## Build bin/ktriage as releases are built.
 build:
 	$(GO) build -ldflags '-s -w' -o $(BIN) ./cmd/ktriage
+
+## Install ktriage into GOBIN, which is $(go env GOPATH)/bin by default.
+install:
+	$(GO) install -ldflags '-s -w' ./cmd/ktriage
 
 ## Fail if the gzipped binary is larger than MAXSIZE bytes. --ssh copies it to nodes that lack it.
 MAXSIZE := 30000000
