@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/render/annotations"
 	"github.com/ktriage/ktriage/internal/report/render/html"
 	"github.com/ktriage/ktriage/internal/report/render/junit"
 	"github.com/ktriage/ktriage/internal/report/render/markdown"
@@ -38,7 +37,7 @@ var forms = []form{
 	{"junit", plain(junit.Write)},
 	{"sarif", plain(sarif.Write)},
 	{"prometheus", plain(prometheus.Write)},
-	{"github", plain(annotations.Write)},
+	{"github", plain(writeAnnotations)},
 }
 
 // writeMarkdown writes what the default text has, unless more is asked for. An upgrade and a baseline need the full document.

@@ -1,6 +1,4 @@
-// Package annotations writes a report as the commands by which a step of GitHub
-// Actions annotates its run.
-package annotations
+package render
 
 import (
 	"bufio"
@@ -13,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
-// Write writes a line a problem, and a line a lack: what is not known is no
-// trouble, and no peace either. Symptoms stand in the message of their problem.
-func Write(w io.Writer, r *report.Report) error {
+// writeAnnotations writes the commands by which a step of GitHub Actions annotates its run:
+// one for each problem, with its symptoms in the message, and one for each gap.
+func writeAnnotations(w io.Writer, r *report.Report) error {
 	out := bufio.NewWriter(w)
 	for _, p := range r.Problems {
 		level := "warning"
@@ -47,36 +45,36 @@ func Write(w io.Writer, r *report.Report) error {
 			break
 		}
 		lines = append(lines, "rule: "+p.Doc)
-		command(out, level, string(p.Check), lines)
+		annotate(out, level, string(p.Check), lines)
 	}
 	for _, l := range r.Lacks() {
 		lines := []string{fmt.Sprintf("%s not checked: %s: %s", checks.Count(len(l.Findings), "finding"), l.Reason, l.Detail)}
 		if l.Remedy != "" {
 			lines = append(lines, "to know: "+l.Remedy)
 		}
-		command(out, "notice", "unknown", lines)
+		annotate(out, "notice", "unknown", lines)
 	}
 	for _, line := range r.SuppressionLines() {
-		command(out, "notice", "suppressed", []string{line.Text})
+		annotate(out, "notice", "suppressed", []string{line.Text})
 	}
 	var skipped []string
 	for _, s := range r.SkippedInput() {
 		skipped = append(skipped, s.String())
 	}
 	if len(skipped) > 0 {
-		command(out, "notice", "skipped input", skipped)
+		annotate(out, "notice", "skipped input", skipped)
 	}
 	if r.Upgrade != nil {
-		command(out, "notice", "upgrade", []string{r.UpgradeLine()})
+		annotate(out, "notice", "upgrade", []string{r.UpgradeLine()})
 	}
 	n := r.Totals
-	command(out, "notice", "ktriage", []string{fmt.Sprintf("%s: %s; %d critical, %d warning, %d unknown, %d ok", r.Status, checks.Count(len(r.Problems), "problem"), n.Critical, n.Warning, n.Unknown, n.OK)})
+	annotate(out, "notice", "ktriage", []string{fmt.Sprintf("%s: %s; %d critical, %d warning, %d unknown, %d ok", r.Status, checks.Count(len(r.Problems), "problem"), n.Critical, n.Warning, n.Unknown, n.OK)})
 	return out.Flush()
 }
 
-// command writes one command. A line break, or a colon in a property, would end
+// annotate writes one command. A line break, or a colon in a property, would end
 // what is data and begin what is obeyed.
-func command(w io.Writer, level, title string, lines []string) {
+func annotate(w io.Writer, level, title string, lines []string) {
 	for i := range lines {
 		lines[i] = term.Clean(lines[i])
 	}
