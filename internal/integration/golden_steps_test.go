@@ -19,13 +19,13 @@ func captureFile(name string) string { return "testdata/" + name + ".tar.gz" }
 
 var revertCommand = regexp.MustCompile(`fix revert [0-9a-f]{6}`)
 
-// TestGoldenSteps freezes the steps of every capture, and what ktriage fix revert lists if the report has a change.
+// TestGoldenSteps freezes the steps and plans of every capture, and what ktriage fix revert lists if the report has a change.
 func TestGoldenSteps(t *testing.T) {
 	t.Parallel()
 	testGoldenFiles(t, goldenStepsDir, everyCapture(t), func(t *testing.T, name string) string {
 		var r report.Report
 		judgeRecording(t, captureFile(name), &r)
-		steps := stepsText(r)
+		steps := stepsText(r) + plansText(r)
 		printed := revertCommand.FindAllString(steps, -1)
 		hasChange := slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return f.Change != nil })
 		if len(printed) == 0 && !hasChange {
