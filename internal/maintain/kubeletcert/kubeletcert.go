@@ -3,7 +3,7 @@
 // The node writes a certificate request with its present key, and the cluster signs it. No private key therefore leaves
 // the node, and no bootstrap token is created. The expired certificate proves that the node had the requested name.
 //
-// It refuses a node that was removed from the cluster, or whose name another machine has taken.
+// It refuses a node that was removed from the cluster, or whose name another machine may have taken.
 // Two kubelets with one name would both run its pods, and could both write to their volumes.
 package kubeletcert
 

@@ -19,40 +19,26 @@ func ReadMachine(root string) Machine {
 	return Machine{SystemUUID: read("/sys/class/dmi/id/product_uuid"), MachineID: read("/etc/machine-id")}
 }
 
-// A Likeness says whether two descriptions are of one machine.
-type Likeness int
-
-// The results of [Machine.Compare].
-const (
-	MayBeSame Likeness = iota
-	Same
-	Different
-)
-
-// Compare decides only if the identifiers agree on the answer. A virtual machine may get another UUID when it is started,
-// and its clones may share a machine ID.
-func (m Machine) Compare(other Machine) Likeness {
-	var matches, differs bool
+// Is reports whether two descriptions share an identifier, and differ in none. One match does not outweigh a difference,
+// because clones may share a machine ID, and a reinstalled machine keeps its UUID.
+func (m Machine) Is(other Machine) (matches bool) {
 	for _, ids := range [][2]string{{m.SystemUUID, other.SystemUUID}, {m.MachineID, other.MachineID}} {
-		if ids[0] != "" && ids[1] != "" {
-			isEqual := strings.EqualFold(ids[0], ids[1])
-			matches, differs = matches || isEqual, differs || !isEqual
+		if ids[0] == "" || ids[1] == "" {
+			continue
 		}
+		if !strings.EqualFold(ids[0], ids[1]) {
+			return false
+		}
+		matches = true
 	}
-	switch {
-	case matches == differs:
-		return MayBeSame
-	case matches:
-		return Same
-	}
-	return Different
+	return matches
 }
 
 func (m Machine) encode() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "MACHINE", Headers: map[string]string{"System-UUID": m.SystemUUID, "Machine-ID": m.MachineID}})
 }
 
-// decodeMachine returns an unknown machine if there is no block, as from an older ktriage on the node.
+// decodeMachine returns an unknown machine if there is no block.
 func decodeMachine(text []byte) Machine {
 	block, _ := pem.Decode(text)
 	if block == nil {

@@ -38,7 +38,7 @@ func (c *Cluster) ClientCAs(ctx context.Context) ([]*x509.Certificate, error) {
 	return certificates.Read([]byte(published.Data["client-ca-file"]))
 }
 
-// CheckKubeletRequest refuses the request of a node that was removed or replaced, and tries any other as a dry run.
+// CheckKubeletRequest refuses the request of a node that was removed or may have been replaced, and tries any other as a dry run.
 func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request) error {
 	name := r.Node
 	if err := checkNames(name); err != nil {
@@ -51,21 +51,14 @@ func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request
 	case err != nil:
 		return fmt.Errorf("read Node %s: %w", name, err)
 	}
-	const rejoin = "to use this machine, run kubeadm reset on it, and then kubeadm join with a name that no other machine has"
-	likeness := r.Machine.Compare(kubeletcert.Machine{SystemUUID: node.Status.NodeInfo.SystemUUID, MachineID: node.Status.NodeInfo.MachineID})
-	if likeness == kubeletcert.Different {
-		return usererr.Hint(fmt.Errorf("another machine has taken the name %s: the Node has another system UUID or machine ID", name), rejoin)
+	if !r.Machine.Is(kubeletcert.Machine{SystemUUID: node.Status.NodeInfo.SystemUUID, MachineID: node.Status.NodeInfo.MachineID}) {
+		return usererr.Hint(fmt.Errorf("another machine may have taken the name %s: the Node's system UUID and machine ID do not identify this one", name),
+			"to use this machine, run kubeadm reset on it, and then kubeadm join with a name that no other machine has")
 	}
-	var renewed time.Time
-	isAlive, err := isRenewed(ctx, func() (_ time.Time, err error) {
-		renewed, err = c.leaseRenewal(ctx, name)
-		return renewed, err
-	})
+	// A clone may have the same identifiers.
+	isAlive, err := isRenewed(ctx, func() (time.Time, error) { return c.leaseRenewal(ctx, name) })
 	if err != nil {
 		return fmt.Errorf("read the Lease of Node %s: %w", name, err)
-	}
-	if renewed.IsZero() && likeness != kubeletcert.Same {
-		return usererr.Hint(fmt.Errorf("cannot tell whether another machine has taken the name %s: the Node has no Lease, and its status does not identify this machine", name), rejoin)
 	}
 	if isAlive {
 		return usererr.Hint(fmt.Errorf("a kubelet with a valid certificate renews the Lease of Node %s", name),

@@ -14,12 +14,13 @@ import (
 func TestOnlyTheRequestOfASilentNodeIsSigned(t *testing.T) {
 	s := newServer(t)
 	for name, silence := range map[string]time.Duration{"silent": time.Hour, "replaced": time.Second} {
-		s.put("/api/v1/nodes/"+name, parse(t, "{kind: Node}"))
+		s.put("/api/v1/nodes/"+name, parse(t, "{kind: Node, status: {nodeInfo: {machineID: id}}}"))
 		renewed := time.Now().Add(-silence).UTC().Format(metav1.RFC3339Micro)
 		s.put("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/"+name, parse(t, fmt.Sprintf("{spec: {renewTime: %q}}", renewed)))
 	}
 	for name, want := range map[string]string{"silent": "<nil>", "replaced": "renews the Lease", "removed": "has no Node removed"} {
-		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), kubeletcert.Request{Node: name})); !strings.Contains(got, want) {
+		request := kubeletcert.Request{Node: name, Machine: kubeletcert.Machine{MachineID: "id"}}
+		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), request)); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
 	}
@@ -31,12 +32,18 @@ func TestASilentLeaseDoesNotShowThatTheNameIsFree(t *testing.T) {
 		s.put("/api/v1/nodes/"+name, parse(t, "{kind: Node, status: {nodeInfo: {systemUUID: UUID, machineID: id}}}"))
 	}
 	s.put("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/silent", parse(t, `{spec: {renewTime: "2020-01-01T00:00:00.000000Z"}}`))
+	s.put("/api/v1/nodes/no-status", parse(t, "{kind: Node}"))
+	const refused = "another machine may have taken the name"
 	for _, tt := range []struct{ node, uuid, id, want string }{
-		{"silent", "other", "other", "another machine has taken the name silent: the Node has another"},
-		{"silent", "after-a-stop", "id", "<nil>"},
+		{"silent", "uuid", "id", "<nil>"},
+		{"silent", "", "id", "<nil>"}, // hardware without DMI
+		{"silent", "other", "other", refused},
+		{"silent", "of-a-clone", "id", refused},
+		{"silent", "uuid", "of-another-installation", refused},
+		{"silent", "", "", refused},
 		{"no-lease", "uuid", "id", "<nil>"},
-		{"no-lease", "of-a-clone", "id", "cannot tell"},
-		{"no-lease", "", "", "cannot tell"},
+		{"no-lease", "of-a-clone", "id", refused},
+		{"no-status", "uuid", "id", refused},
 	} {
 		request := kubeletcert.Request{Node: tt.node, Machine: kubeletcert.Machine{SystemUUID: tt.uuid, MachineID: tt.id}}
 		if got := fmt.Sprint(s.cluster.CheckKubeletRequest(t.Context(), request)); !strings.HasPrefix(got, tt.want) {
