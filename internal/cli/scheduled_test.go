@@ -26,6 +26,7 @@ type throttlingAPI struct {
 	rejected  int
 	blind     bool // it serves no metrics
 	failReads int  // of the ConfigMap
+	locksOut  bool
 	configMap []byte
 	answer    http.HandlerFunc // if set, of requests for ConfigMaps
 	events    int
@@ -56,6 +57,8 @@ func (api *throttlingAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	const configMap = "/api/v1/namespaces/ops/configmaps/report"
 	switch call := r.Method + " " + r.URL.Path; {
+	case api.locksOut && call != "POST /hook":
+		w.WriteHeader(http.StatusUnauthorized)
 	case call == "GET /version":
 		fmt.Fprint(w, `{"major": "1", "minor": "34", "gitVersion": "v1.34.1"}`)
 	case call == "GET /metrics" && !api.blind:
@@ -77,7 +80,7 @@ apiserver_flowcontrol_rejected_requests_total{priority_level="workload-low",flow
 		api.events++
 	case call == "POST /hook":
 		var p deliver.Payload
-		if json.Unmarshal(body, &p) == nil && len(p.Episodes) > 0 {
+		if json.Unmarshal(body, &p) == nil && (len(p.Episodes) > 0 || p.Access != "") {
 			api.messages = append(api.messages, p)
 		}
 	default:
@@ -232,5 +235,28 @@ func TestAReportIsDeliveredWhetherOrNotItsCaptureCanBeWritten(t *testing.T) {
 		if code != ExitOK || api.configMap == nil || (err == nil) != isWritable || strings.Contains(errs.String(), "write capture") == isWritable {
 			t.Errorf("%s: exit code %d, and the capture has the error %v:\n%s", capture, code, err, &errs)
 		}
+	}
+}
+
+func TestTheEndOfALockOutIsAnnouncedWithOnlyAConfigMap(t *testing.T) {
+	t.Parallel()
+	api := newThrottlingAPI(t)
+	for i, want := range []deliver.Access{"", "", deliver.AccessLost, deliver.AccessRestored, ""} {
+		api.locked(func() { api.locksOut, api.messages = want == deliver.AccessLost, nil })
+		var errs strings.Builder
+		execute(t.Context(), Invocation{
+			Args:  append([]string{"ktriage", "report"}, api.flags("--only", "nodes", "--to-configmap", "ops/report", "--webhook", api.url+"/hook")...),
+			Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: &errs, Getenv: func(string) string { return "" },
+			Now: func() time.Time { return time.Now().Add(time.Duration(i) * 15 * time.Minute) },
+		})
+		api.locked(func() {
+			var got deliver.Access
+			for _, m := range api.messages {
+				got += m.Access
+			}
+			if got != want {
+				t.Errorf("run %d announces %q, want %q:\n%s", i+1, got, want, &errs)
+			}
+		})
 	}
 }

@@ -14,6 +14,16 @@ type Tracking struct {
 	// Blind is set from a run that cannot check the cluster until one that can. ToldBlind are the receivers who last heard that it cannot.
 	Blind     bool       `json:"blind,omitempty"`
 	ToldBlind []Receiver `json:"toldBlind,omitempty"`
+	// Cadence is kept only by a series whose runs cannot store their report while they are locked out.
+	Cadence Cadence `json:"cadence,omitzero"`
+}
+
+// A Cadence is when the runs of a series have stored their reports.
+type Cadence struct {
+	// Runs are the starts of the last few, oldest first.
+	Runs []time.Time `json:"runs,omitempty"`
+	// Pauses are the unusually long times between two runs, for a week.
+	Pauses []Period `json:"pauses,omitempty"`
 }
 
 // A Receiver is a destination of announcements.

@@ -172,6 +172,9 @@ func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxDelivery)
 	defer cancel()
 	env, changes := d.env, deliver.Track(rep, d.before, d.receivers()...)
+	if d.to.ConfigMap != "" && d.folder == nil && d.to.hook != nil && !d.continued {
+		deliver.TrackMissedRuns(rep)
+	}
 	line := ""
 	d.failed = false
 	if d.before != nil && !d.to.bestEffort {

@@ -85,7 +85,7 @@ func Track(r, before *report.Report, receivers ...report.Receiver) Update {
 	r.Announced, r.Tracking = diff.Announced(before, r), &report.Tracking{Receivers: receivers, Incidents: all}
 	r.Tracking.Blind = r.IsBlind()
 	if before != nil && before.Tracking != nil {
-		r.Tracking.ToldBlind = slices.Clone(before.Tracking.ToldBlind)
+		r.Tracking.ToldBlind, r.Tracking.Cadence = slices.Clone(before.Tracking.ToldBlind), before.Tracking.Cadence
 		// An outage is announced as a problem, and does not show that the credentials work again.
 		r.Tracking.Blind = r.IsBlind() || (before.Tracking.Blind && r.Sources.NoAccess != nil)
 	}
