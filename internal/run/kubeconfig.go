@@ -73,6 +73,7 @@ func (k *Kubeconfig) ToRawKubeConfigLoader() clientcmd.ClientConfig {
 	rules.DefaultClientConfig = &clientcmd.DefaultClientConfig
 	rules.ExplicitPath = cmp.Or(k.File, k.NodeFile())
 	overrides := k.Overrides
+	overrides.Timeout = "" // with one, client-go prefers localhost:8080 to a pod's service account
 	for _, x := range k.UserExtra {
 		if key, value, ok := strings.Cut(x, "="); ok {
 			if overrides.AuthInfo.ImpersonateUserExtra == nil {
@@ -86,7 +87,16 @@ func (k *Kubeconfig) ToRawKubeConfigLoader() clientcmd.ClientConfig {
 
 // ToRESTConfig yields the address and the credentials of the API server.
 func (k *Kubeconfig) ToRESTConfig() (*rest.Config, error) {
-	return k.ToRawKubeConfigLoader().ClientConfig()
+	return k.restConfig(k.ToRawKubeConfigLoader())
+}
+
+func (k *Kubeconfig) restConfig(loader clientcmd.ClientConfig) (*rest.Config, error) {
+	conf, err := loader.ClientConfig()
+	if err != nil {
+		return nil, err
+	}
+	conf.Timeout, err = clientcmd.ParseTimeout(cmp.Or(k.Overrides.Timeout, "0"))
+	return conf, err
 }
 
 // Load returns the connection and the namespace that the flags select, for a command that needs only the API server.
@@ -95,7 +105,7 @@ func (k *Kubeconfig) Load() (conf *rest.Config, namespace string, err error) {
 		return nil, "", err
 	}
 	loader := k.ToRawKubeConfigLoader()
-	if conf, err = loader.ClientConfig(); err == nil {
+	if conf, err = k.restConfig(loader); err == nil {
 		namespace, _, err = loader.Namespace()
 	}
 	return conf, namespace, err
