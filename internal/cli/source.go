@@ -135,7 +135,7 @@ func addKubeFlags(fs *pflag.FlagSet, k *run.Kubeconfig) {
 	names.ClusterOverrideFlags.APIServer.ShortName = "s"
 	names.AuthOverrideFlags.Username = clientcmd.FlagInfo{} // no API server takes passwords any more
 	names.AuthOverrideFlags.Password = clientcmd.FlagInfo{}
-	names.Timeout.Description = `how long the API server may take to begin an answer, for example 5s; "0" means 5s, and 15s for the metrics of a busy one`
+	names.Timeout.Description = `how long the API server may take to begin an answer, for example 5s; "0" means 5s, 15s for the metrics of a busy one, and for a repair 10s to read and 35s to write`
 	k.Overrides.ClusterDefaults = clientcmd.ClusterDefaults
 	clientcmd.BindOverrideFlags(&k.Overrides, fs, names)
 	fs.StringArrayVar(&k.UserExtra, "as-user-extra", nil, "User extras to impersonate for the operation, as `KEY=VALUE`; can be repeated")

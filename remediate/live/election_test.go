@@ -94,7 +94,7 @@ func TestLeadershipGoesToWhoStandsBy(t *testing.T) {
 	tier.Need(t, tier.Oracle)
 	for _, frozen := range []bool{false, true} {
 		a, k := newAPI(t)
-		host := k.base.String()
+		host := a.url
 		first := stand(t, host, "cp-1_a")
 		wait(t, "the first leader", first.began)
 		second := stand(t, host, "cp-2_b")

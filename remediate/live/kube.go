@@ -1,14 +1,10 @@
 package live
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
@@ -16,28 +12,22 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/internal/live/kubeapi"
 )
 
 // A Kube is a Kubernetes API to which a run tells what it does.
-type Kube struct {
-	client *http.Client
-	base   *url.URL
-	agent  string
-}
+type Kube struct{ client *kubeapi.Client }
 
 // NewKube makes a Kube. It dials nobody.
 func NewKube(c *rest.Config, agent string) (*Kube, error) {
 	c = rest.CopyConfig(c)
-	c.Timeout = brief
-	client, err := rest.HTTPClientFor(c)
+	c.UserAgent = agent
+	client, err := kubeapi.New(c)
 	if err != nil {
 		return nil, err
 	}
-	base, _, err := rest.DefaultServerUrlFor(c)
-	if err != nil {
-		return nil, err
-	}
-	return &Kube{client, base, agent}, nil
+	return &Kube{client}, nil
 }
 
 const (
@@ -67,10 +57,7 @@ func StatusCode(err error) int {
 	return 0
 }
 
-// maxObject bounds an answer: single small objects, or a page of Events.
-const maxObject = 16 << 20
-
-// call makes one request, once. In and out are objects, or nil.
+// call is Request with JSON, or a JSON patch. In and out are objects, or nil.
 func (k *Kube) call(ctx context.Context, method, path string, in, out any) error {
 	media := "application/json"
 	if method == http.MethodPatch {
@@ -84,53 +71,17 @@ func (k *Kube) send(ctx context.Context, method, path, media string, in, out any
 	return k.Request(ctx, method, path, media, "application/json", in, out)
 }
 
-// Request makes one request, once. It sends in, if not nil, as JSON of the named media type, and decodes the answer
-// into out, which may be nil or a *[]byte.
+// Request sends in, if not nil, as JSON of the named media type, and decodes the answer into out, which may be nil or
+// a *[]byte. It obeys Retry-After, but never repeats a write that may have been done.
 func (k *Kube) Request(ctx context.Context, method, path, media, accept string, in, out any) error {
-	var body io.Reader
-	if in != nil {
-		b, err := json.Marshal(in)
-		if err != nil {
-			return err
-		}
-		body = bytes.NewReader(b)
+	err := k.client.Do(ctx, kubeapi.Request{Method: method, Path: path, ContentType: media, Accept: accept, In: in, Out: out})
+	if status, ok := errors.AsType[*kubeapi.StatusError](err); ok {
+		return &refusal{status.Code, status.Message}
 	}
-	u := *k.base
-	path, u.RawQuery, _ = strings.Cut(path, "?")
-	u.Path = strings.TrimSuffix(u.Path, "/") + path
-	req, err := http.NewRequestWithContext(ctx, method, u.String(), body)
 	if err != nil {
-		return err
+		return fmt.Errorf("%s %s: %w", method, path, err)
 	}
-	req.Header.Set("User-Agent", k.agent)
-	req.Header.Set("Accept", accept)
-	if in != nil {
-		req.Header.Set("Content-Type", media)
-	}
-	resp, err := k.client.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxObject))
-	if err != nil {
-		return err
-	}
-	if resp.StatusCode >= 300 {
-		var st metav1.Status
-		if json.Unmarshal(b, &st) != nil || st.Message == "" {
-			st.Message = http.StatusText(resp.StatusCode)
-		}
-		return &refusal{resp.StatusCode, st.Message}
-	}
-	switch out := out.(type) {
-	case nil:
-		return nil
-	case *[]byte:
-		*out = b
-		return nil
-	}
-	return json.Unmarshal(b, out)
+	return nil
 }
 
 // isRefused reports whether the API server said no, so that nothing was done.
@@ -168,7 +119,7 @@ func (k *Kube) Acquire(ctx context.Context, holder string, ttl time.Duration) (h
 			TypeMeta:   metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
 			ObjectMeta: metav1.ObjectMeta{Name: LeaseName, Namespace: kubeSystem}, Spec: spec,
 		}
-		err = k.call(ctx, http.MethodPost, leasesPath, &l, nil)
+		err = k.writeLease(ctx, http.MethodPost, leasesPath, &l)
 		if isCode(err, http.StatusConflict) {
 			return quicker, nil
 		}
@@ -182,7 +133,7 @@ func (k *Kube) Acquire(ctx context.Context, holder string, ttl time.Duration) (h
 		return *s.HolderIdentity, nil
 	}
 	l.Spec = spec
-	err = k.call(ctx, http.MethodPut, leasesPath+"/"+LeaseName, &l, nil) // its version is that of our look
+	err = k.writeLease(ctx, http.MethodPut, leasesPath+"/"+LeaseName, &l) // its version is that of our look
 	if isCode(err, http.StatusConflict) {
 		return quicker, nil
 	}
@@ -211,7 +162,14 @@ func (k *Kube) change(ctx context.Context, holder string, f func(*coordinationv1
 		return errGone
 	}
 	f(&l)
-	return k.call(ctx, http.MethodPut, leasesPath+"/"+LeaseName, &l, nil)
+	return k.writeLease(ctx, http.MethodPut, leasesPath+"/"+LeaseName, &l)
+}
+
+// writeLease has a short time limit. The Lease ages from the start of the write, and Lock counts from its end.
+func (k *Kube) writeLease(ctx context.Context, method, path string, l *coordinationv1.Lease) error {
+	ctx, cancel := context.WithTimeout(ctx, brief)
+	defer cancel()
+	return k.call(ctx, method, path, l, nil)
 }
 
 // maxMessage bounds an Event's message. The API server's own bound is 1024.

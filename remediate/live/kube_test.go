@@ -25,6 +25,7 @@ import (
 type api struct {
 	mu      sync.Mutex
 	objects map[string]map[string]any
+	url     string
 	version int
 	asked   []string
 	fail    int // is answered to every change, if it is not 0
@@ -35,6 +36,7 @@ func newAPI(t *testing.T) (*api, *Kube) {
 	a := &api{objects: map[string]map[string]any{}}
 	s := httptest.NewServer(a)
 	t.Cleanup(s.Close)
+	a.url = s.URL
 	k, err := NewKube(&rest.Config{Host: s.URL}, "test")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/live/kubeapi"
 	"github.com/ktriage/ktriage/internal/live/neterr"
 	"github.com/ktriage/ktriage/internal/model/canary"
 )
@@ -20,7 +21,7 @@ import (
 func (p *probe) create(ctx context.Context, r resource, o any) error {
 	return p.retry(ctx, func() error {
 		err := p.api.do(ctx, http.MethodPost, p.path(r), o, nil)
-		if s, ok := errors.AsType[*statusError](err); (!ok || s.code >= 500) && neterr.Kind(err) != collectors.ConnRefused {
+		if s, ok := errors.AsType[*kubeapi.StatusError](err); (!ok || s.Code >= 500) && neterr.Kind(err) != collectors.ConnRefused {
 			p.wrote.Store(true)
 		}
 		if hasCode(err, http.StatusConflict) && strings.HasSuffix(err.Error(), "already exists") {
@@ -51,7 +52,7 @@ func (p *probe) write(ctx context.Context) error {
 	case canary.Done:
 		return p.create(ctx, configMaps, o)
 	case canary.Failed: // the cap cannot be kept, but a dry run shows whether writes fail as well
-		ctx, cancel := context.WithTimeout(ctx, readTimeout)
+		ctx, cancel := context.WithTimeout(ctx, kubeapi.ReadTimeout)
 		defer cancel()
 		if err := p.api.do(ctx, http.MethodPost, p.path(configMaps)+"?dryRun=All", o, nil); err != nil {
 			return err
@@ -86,7 +87,7 @@ func (p *probe) authenticate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	api.fresh = true
+	api.Fresh = true
 	user := "system:serviceaccount:" + p.Namespace + ":" + canary.ServiceAccount
 	var rejected int
 	for range connections {
@@ -94,9 +95,9 @@ func (p *probe) authenticate(ctx context.Context) error {
 			Status struct{ UserInfo struct{ Username string } }
 		}
 		err := api.do(ctx, http.MethodPost, "/apis/authentication.k8s.io/v1/selfsubjectreviews", struct{}{}, &out)
-		switch s, _ := errors.AsType[*statusError](err); {
-		case out.Status.UserInfo.Username == user, s != nil && strings.Contains(s.message, user):
-		case s != nil && s.audited && s.code == http.StatusUnauthorized:
+		switch s, _ := errors.AsType[*kubeapi.StatusError](err); {
+		case out.Status.UserInfo.Username == user, s != nil && strings.Contains(s.Message, user):
+		case s != nil && s.Audited && s.Code == http.StatusUnauthorized:
 			rejected++
 		case err == nil:
 			return skipf("a proxy before the API server replaced the token")

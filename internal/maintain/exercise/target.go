@@ -1,21 +1,16 @@
 package exercise
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/internal/live/kubeapi"
 )
 
 // An Identity is one of the node's kubeconfigs, by the name that kubeadm gives it.
@@ -56,10 +51,7 @@ type Target struct {
 	EtcdAlarms, EtcdPeers func(context.Context) error
 }
 
-const (
-	requestTimeout = 10 * time.Second
-	maxResponse    = 32 << 20 // the pods of a node
-)
+const requestTimeout = 10 * time.Second
 
 func (t Target) config(as Identity) (*rest.Config, error) {
 	config, err := t.Kubeconfig(as)
@@ -67,25 +59,16 @@ func (t Target) config(as Identity) (*rest.Config, error) {
 		return config, err
 	}
 	// The certificate is still verified against the kubeconfig's server name.
-	config.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
+	config.Proxy = noProxy
 	config.Dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return (&net.Dialer{Timeout: requestTimeout}).DialContext(ctx, network, t.APIServer)
 	}
 	return config, nil
 }
 
-// A statusError is the API server's refusal of a request.
-type statusError struct {
-	code    int
-	message string
-}
+func noProxy(*http.Request) (*url.URL, error) { return nil, nil }
 
-func (e statusError) Error() string { return fmt.Sprintf("HTTP %d: %s", e.code, e.message) }
-
-func isNotFound(err error) bool {
-	status, ok := errors.AsType[statusError](err)
-	return ok && status.code == http.StatusNotFound
-}
+func isNotFound(err error) bool { return kubeapi.StatusCode(err) == http.StatusNotFound }
 
 func (t Target) get(ctx context.Context, as Identity, path string, out any) error {
 	return t.request(ctx, as, http.MethodGet, path, nil, out)
@@ -101,44 +84,16 @@ func (t Target) request(ctx context.Context, as Identity, method, path string, i
 
 // send makes one request on a new connection. In and out may be nil.
 func send(ctx context.Context, config *rest.Config, method, path string, in, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	tlsConfig, err := rest.TLSConfigFor(config)
+	config = rest.CopyConfig(config)
+	config.Timeout = cmp.Or(config.Timeout, requestTimeout)
+	config.NextProtos = []string{"http/1.1"} // one request needs no HTTP/2
+	if config.Proxy == nil {
+		config.Proxy = noProxy // the node's components do not have this process's environment
+	}
+	client, err := kubeapi.New(config)
 	if err != nil {
 		return err
 	}
-	transport, err := rest.HTTPWrappersForConfig(config,
-		&http.Transport{TLSClientConfig: tlsConfig, Proxy: config.Proxy, DialContext: config.Dial, DisableKeepAlives: true})
-	if err != nil {
-		return err
-	}
-	var body bytes.Buffer
-	if in != nil {
-		if err := json.NewEncoder(&body).Encode(in); err != nil {
-			return err
-		}
-	}
-	req, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(config.Host, "/")+path, &body)
-	if err != nil {
-		return err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	if method == http.MethodPatch {
-		req.Header.Set("Content-Type", "application/merge-patch+json")
-	}
-	resp, err := transport.RoundTrip(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	decoder := json.NewDecoder(io.LimitReader(resp.Body, maxResponse))
-	switch {
-	case resp.StatusCode >= http.StatusMultipleChoices:
-		var status metav1.Status
-		_ = decoder.Decode(&status) // a proxy's error is no Status
-		return statusError{resp.StatusCode, cmp.Or(status.Message, http.StatusText(resp.StatusCode))}
-	case out == nil:
-		return nil
-	}
-	return decoder.Decode(out)
+	client.Fresh = true
+	return client.Do(ctx, kubeapi.Request{Method: method, Path: path, In: in, Out: out})
 }
