@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/cenkalti/backoff/v5"
 )
 
 // A Webhook is where a payload is sent.
@@ -23,8 +25,8 @@ type Webhook struct {
 	URL           *url.URL
 	Authorization string // the header, or empty
 	Agent         string
-	// Wait waits before another try; nil waits as long as it is told.
-	Wait func(context.Context, time.Duration) error
+
+	transport http.RoundTripper // nil except in tests
 }
 
 const (
@@ -50,47 +52,29 @@ func (h Webhook) Send(ctx context.Context, doc any) error {
 	}
 	sum := sha256.Sum256(body)
 	client := &http.Client{
-		Timeout: each,
+		Transport: h.transport,
+		Timeout:   each,
 		// A redirect would take the payload to where nobody has said.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	wait := time.Second
-	for n := 1; ; n++ {
-		again, after, err := h.try(ctx, client, body, hex.EncodeToString(sum[:16]))
-		if err == nil {
-			return nil
-		}
-		if !again || n == tries || ctx.Err() != nil {
-			return fmt.Errorf("webhook at %s: %w, %d of %d tries made", h.Place(), err, n, tries)
-		}
-		if after > 0 {
-			wait = min(after, longest)
-		}
-		if err := h.wait(ctx, wait); err != nil {
-			return fmt.Errorf("webhook at %s: stopped before it was tried again: %w", h.Place(), err)
-		}
-		wait *= 3
+	var made int
+	var last error
+	_, err = backoff.Retry(ctx, func() (struct{}, error) {
+		made++
+		last = h.try(ctx, client, body, hex.EncodeToString(sum[:16]))
+		return struct{}{}, last
+	}, backoff.WithMaxTries(tries), backoff.WithMaxElapsedTime(0),
+		backoff.WithBackOff(&backoff.ExponentialBackOff{InitialInterval: time.Second, Multiplier: 3, MaxInterval: longest}))
+	if err != nil {
+		return fmt.Errorf("webhook at %s: %w, %d of %d tries made", h.Place(), last, made, tries)
 	}
+	return nil
 }
 
-func (h Webhook) wait(ctx context.Context, d time.Duration) error {
-	if h.Wait != nil {
-		return h.Wait(ctx, d)
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.C:
-		return nil
-	}
-}
-
-func (h Webhook) try(ctx context.Context, client *http.Client, body []byte, key string) (again bool, after time.Duration, err error) {
+func (h Webhook) try(ctx context.Context, client *http.Client, body []byte, key string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, h.URL.String(), bytes.NewReader(body))
 	if err != nil {
-		return false, 0, errors.New("the URL makes no request")
+		return backoff.Permanent(errors.New("the URL makes no request"))
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", h.Agent)
@@ -104,20 +88,23 @@ func (h Webhook) try(ctx context.Context, client *http.Client, body []byte, key 
 		if errors.As(err, &whole) {
 			err = whole.Err
 		}
-		return true, 0, h.hide(err)
+		return h.hide(err)
 	}
 	defer resp.Body.Close()
 	_, _ = io.Copy(io.Discard, io.LimitReader(resp.Body, 64<<10))
+	refusal := fmt.Errorf("it answered %d", resp.StatusCode)
 	switch {
 	case resp.StatusCode < 300:
-		return false, 0, nil
+		return nil
 	case resp.StatusCode < 400:
-		return false, 0, fmt.Errorf("it answered %d, a redirect, which is not followed", resp.StatusCode)
+		return backoff.Permanent(fmt.Errorf("%w, a redirect, which is not followed", refusal))
+	case resp.StatusCode < 500 && resp.StatusCode != http.StatusTooManyRequests:
+		return backoff.Permanent(refusal)
 	}
-	if s, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && s > 0 {
-		after = time.Duration(min(s, 3600)) * time.Second
+	if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds > 0 {
+		return fmt.Errorf("%w (%w)", refusal, backoff.RetryAfter(min(seconds, int(longest.Seconds()))))
 	}
-	return resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode >= 500, after, fmt.Errorf("it answered %d", resp.StatusCode)
+	return refusal
 }
 
 // hide takes out of an error what of the URL it repeats.

@@ -4,29 +4,31 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
-// hook is a webhook with secrets in its URL, that waits for nothing.
-func hook(t *testing.T, base string) (Webhook, *[]time.Duration) {
+// hook is a webhook with secrets in its URL.
+func hook(t *testing.T, base string) Webhook {
 	t.Helper()
 	u, err := url.Parse(base)
 	if err != nil {
 		t.Fatal(err)
 	}
 	u.User, u.Path, u.RawQuery = url.UserPassword("user", "pass-secret"), "/services/path-secret", "token=query-secret"
-	var waited []time.Duration
-	return Webhook{URL: u, Authorization: "Bearer header-secret", Agent: "ktriage/test", Wait: func(_ context.Context, d time.Duration) error {
-		waited = append(waited, d)
-		return nil
-	}}, &waited
+	return Webhook{URL: u, Authorization: "Bearer header-secret", Agent: "ktriage/test"}
 }
+
+// A server answers in memory, so that a test's clock can be fake.
+type server func(*http.Request) (*http.Response, error)
+
+func (s server) RoundTrip(r *http.Request) (*http.Response, error) { return s(r) }
 
 func noSecret(t *testing.T, err error) {
 	t.Helper()
@@ -53,66 +55,52 @@ func TestWebhook(t *testing.T) {
 		{"but not for ever", []int{429, 200}, "86400", 2, "", []time.Duration{longest}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			n := 0
-			keys := map[string]bool{}
-			srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				b, _ := io.ReadAll(r.Body)
-				if r.Method != http.MethodPost || string(b) != `{"a":1}` || r.Header.Get("Content-Type") != "application/json" || r.URL.Query().Get("token") != "query-secret" {
-					t.Errorf("%s %s %s", r.Method, r.URL, b)
+			synctest.Test(t, func(t *testing.T) {
+				n, last := 0, time.Now()
+				keys := map[string]bool{}
+				var waited []time.Duration
+				h := hook(t, "http://hook.invalid")
+				h.transport = server(func(r *http.Request) (*http.Response, error) {
+					b, _ := io.ReadAll(r.Body)
+					if r.Method != http.MethodPost || string(b) != `{"a":1}` || r.Header.Get("Content-Type") != "application/json" || r.URL.Query().Get("token") != "query-secret" {
+						t.Errorf("%s %s %s", r.Method, r.URL, b)
+					}
+					if n > 0 {
+						waited = append(waited, time.Since(last))
+					}
+					last = time.Now()
+					keys[r.Header.Get("Idempotency-Key")] = true
+					w := httptest.NewRecorder()
+					w.Header().Set("Retry-After", tc.after)
+					w.Header().Set("Location", "http://evil.example/")
+					w.WriteHeader(tc.answers[n])
+					n++
+					return w.Result(), nil
+				})
+				err := h.Send(t.Context(), map[string]int{"a": 1})
+				noSecret(t, err)
+				if n != tc.tries || len(keys) != 1 || (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
+					t.Errorf("%d tries, %d keys: %v", n, len(keys), err)
 				}
-				keys[r.Header.Get("Idempotency-Key")] = true
-				w.Header().Set("Retry-After", tc.after)
-				w.Header().Set("Location", "http://evil.example/")
-				w.WriteHeader(tc.answers[n])
-				n++
-			}))
-			defer srv.Close()
-			h, waited := hook(t, srv.URL)
-			err := h.Send(t.Context(), map[string]int{"a": 1})
-			noSecret(t, err)
-			if n != tc.tries || len(keys) != 1 || (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("%d tries, %d keys: %v", n, len(keys), err)
-			}
-			if len(*waited) != len(tc.waits) {
-				t.Fatalf("waited %v, want %v", *waited, tc.waits)
-			}
-			for i, d := range tc.waits {
-				if (*waited)[i] != d {
-					t.Errorf("waited %v, want %v", *waited, tc.waits)
+				if !slices.Equal(waited, tc.waits) {
+					t.Errorf("waited %v, want %v", waited, tc.waits)
 				}
-			}
+			})
 		})
 	}
 }
 
 func TestAWebhookThatIsNotThere(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	go func() { // one that hangs up without an answer
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
+	synctest.Test(t, func(t *testing.T) {
+		h := hook(t, "http://hook.invalid")
+		h.transport = server(func(r *http.Request) (*http.Response, error) { return nil, errors.New("no way to " + r.URL.String()) })
+		for limit, made := range map[time.Duration]string{time.Hour: "3", 2 * time.Second: "2", 0: "1"} {
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			err := h.Send(ctx, 1)
+			cancel()
+			if want := "webhook at hook.invalid: no way to ***, " + made + " of 3 tries made"; err == nil || err.Error() != want {
+				t.Errorf("within %s: got %v, want %s", limit, err, want)
 			}
-			c.Close()
 		}
-	}()
-	h, _ := hook(t, "http://"+l.Addr().String())
-	err = h.Send(t.Context(), 1)
-	if err == nil || !strings.Contains(err.Error(), "webhook at "+l.Addr().String()) {
-		t.Errorf("got %v", err)
-	}
-	noSecret(t, err)
-	h.URL.Host = "no-such-host.invalid"
-	noSecret(t, h.Send(t.Context(), 1))
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := h.Send(ctx, 1); !strings.Contains(err.Error(), "1 of 3 tries made") {
-		t.Errorf("it was tried again after it was stopped: %v", err)
-	}
-	h.Wait = func(context.Context, time.Duration) error { return errors.New("stopped") }
-	noSecret(t, h.Send(t.Context(), 1))
+	})
 }
