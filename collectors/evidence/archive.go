@@ -98,6 +98,17 @@ func unpack(p packing, r io.Reader) (io.Reader, func(), error) {
 	return r, nothing, nil
 }
 
+// Decompress returns the content of a compressed stream, and a function that releases the reader.
+// The reader is nil if the stream is not compressed, and nothing has been read then.
+func Decompress(in *bufio.Reader) (io.Reader, func(), error) {
+	head, _ := in.Peek(8) // less of a short stream; a read error comes again
+	switch p := packed(head); p {
+	case gzipped, zstandard, bzipped, xzipped:
+		return unpack(p, in)
+	}
+	return nil, func() {}, nil
+}
+
 // First returns the beginning of what a stream holds, unpacked, and leaves the
 // stream as it is.
 func First(in *bufio.Reader) ([]byte, error) {

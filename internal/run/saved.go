@@ -2,7 +2,6 @@ package run
 
 import (
 	"bufio"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/evidence"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -51,8 +51,13 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 	}
 	defer in.Close()
 	buf := bufio.NewReader(in)
-	if head, _ := buf.Peek(2); len(head) == 2 && head[0] == 0x1f && head[1] == 0x8b {
-		if r := readPacked(buf); r != nil {
+	content, done, err := evidence.Decompress(buf)
+	if err != nil {
+		return nil, usererr.Usagef("%s: unpack %s: %w", what, file, err)
+	}
+	defer done()
+	if content != nil {
+		if r := readPacked(content); r != nil {
 			return r, nil
 		}
 		return nil, usererr.Hint(usererr.Usagef("%s: %s %w", what, file, errArchive),
@@ -66,13 +71,9 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 	return r, nil
 }
 
-// readPacked returns the report in a gzip file, such as a ConfigMap's report.json.gz, or nil if that holds something else.
+// readPacked returns the report in the content of a compressed file, such as a ConfigMap's report.json.gz, or else nil.
 func readPacked(in io.Reader) *report.Report {
-	z, err := gzip.NewReader(in)
-	if err != nil {
-		return nil
-	}
-	content := bufio.NewReader(z)
+	content := bufio.NewReader(in)
 	if head, _ := content.Peek(1); string(head) != "{" { // do not unpack a whole capture
 		return nil
 	}
