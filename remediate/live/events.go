@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors/events"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -176,5 +177,5 @@ func appendObjects(path string, es []foundEvent) error {
 	if err := f.Sync(); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(path))
+	return journal.SyncDir(filepath.Dir(path))
 }

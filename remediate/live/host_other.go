@@ -2,11 +2,6 @@
 
 package live
 
-import (
-	"errors"
-	"os"
-)
-
-func lockFile(*os.File) error { return nil }
+import "errors"
 
 func room(string) (int64, error) { return 0, errors.ErrUnsupported }

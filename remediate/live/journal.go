@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -36,7 +37,7 @@ func OpenJournal(dir, plan string) (*JournalFile, error) {
 		return nil, err
 	}
 	if isNew {
-		if err := syncDir(dir); err != nil {
+		if err := journal.SyncDir(dir); err != nil {
 			f.Close()
 			return nil, fmt.Errorf("open journal: %w", err)
 		}
@@ -63,8 +64,8 @@ func PeekJournal(dir, plan string) (rs []remediate.Record, name string, err erro
 
 // load reads what is there, and cuts off a line that was not written to its end.
 func (j *JournalFile) load(plan string) error {
-	if err := lockFile(j.File); err != nil {
-		return fmt.Errorf("open journal %s: locked by another ktriage: %w", j.Name(), err)
+	if !journal.TryLock(j.File, true) {
+		return fmt.Errorf("open journal %s: locked by another ktriage", j.Name())
 	}
 	rs, whole, err := remediate.ReadJournal(j.File, plan)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -167,16 +168,16 @@ func (l *Lock) takeFile(dir, cluster, holder string) error {
 	if err != nil {
 		return fmt.Errorf("lock: %w", err)
 	}
-	err = lockFile(f)
+	locked := journal.TryLock(f, true)
 	text := make([]byte, 256)
 	n, _ := f.Read(text)
 	by := strings.TrimSpace(string(text[:n]))
-	if err != nil {
+	if !locked {
 		f.Close()
 		return &heldError{path, by}
 	}
 	l.file = f
-	if runtime.GOOS != "windows" { // it has no file lock to prove that the holder is dead
+	if runtime.GOOS != "windows" { // older releases hold no file lock there, so the holder may be alive
 		l.dead = by
 	}
 	if err := f.Truncate(0); err == nil {

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -52,7 +53,7 @@ func saveStream(path string, link func(from, to string) error, next func() ([]by
 		return verified{}, fmt.Errorf("%w; the verified snapshot is kept as %s", err, part.Name())
 	}
 	// Some network and FUSE file systems cannot sync a directory.
-	if err := syncDir(filepath.Dir(path)); err != nil && !errors.Is(err, syscall.EINVAL) && !errors.Is(err, errors.ErrUnsupported) {
+	if err := journal.SyncDir(filepath.Dir(path)); err != nil && !errors.Is(err, syscall.EINVAL) && !errors.Is(err, errors.ErrUnsupported) {
 		return verified{}, err
 	}
 	return v, nil
@@ -123,13 +124,4 @@ func verifyFile(path string) (verified, error) {
 	}
 	h.Write(trailer)
 	return verified{size, hex.EncodeToString(h.Sum(nil)), hex.EncodeToString(trailer)}, nil
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer d.Close()
-	return d.Sync()
 }

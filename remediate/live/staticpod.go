@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/remediate"
@@ -121,7 +122,7 @@ func (p staticPod) move(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
-	return errors.Join(syncDir(filepath.Dir(to)), syncDir(filepath.Dir(from)))
+	return errors.Join(journal.SyncDir(filepath.Dir(to)), journal.SyncDir(filepath.Dir(from)))
 }
 
 func writeSynced(path string, content []byte) error {

@@ -27,12 +27,15 @@ func Temporary(path string) string {
 }
 
 // WriteFile writes a file atomically, with mode 0600. Of concurrent writers, the last wins.
-func WriteFile(path string, content []byte) error {
+func WriteFile(path string, content []byte) error { return WriteFileWith(path, content, nil) }
+
+// WriteFileWith is WriteFile, and lets prepare set the mode and the owner before the file appears.
+func WriteFileWith(path string, content []byte, prepare func(*os.File) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".ktriage-*")
 	if err != nil {
 		return err
 	}
-	return install(f, path, content, nil)
+	return install(f, path, content, prepare)
 }
 
 // install fills a temporary file and renames it to path, or else removes it.

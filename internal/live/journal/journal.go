@@ -169,7 +169,7 @@ func (d Dir) Lock(id string) (unlock func(), err error) {
 		return nil, err
 	}
 	// A reader holds the lock for a moment.
-	for try := 0; !tryLock(f, true); try++ {
+	for try := 0; !TryLock(f, true); try++ {
 		if try == 10 {
 			f.Close()
 			return nil, fmt.Errorf("another edit (%s) is running", d.Holder())
@@ -190,7 +190,7 @@ func (d Dir) Holder() string {
 		return ""
 	}
 	defer f.Close()
-	if tryLock(f, false) {
+	if TryLock(f, false) {
 		return ""
 	}
 	id := make([]byte, 32)

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func tryLock(f *os.File, exclusive bool) bool {
+// TryLock locks a file until it is closed or the process ends. It does not wait.
+func TryLock(f *os.File, exclusive bool) bool {
 	how := unix.LOCK_SH
 	if exclusive {
 		how = unix.LOCK_EX

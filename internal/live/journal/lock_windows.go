@@ -6,7 +6,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-func tryLock(f *os.File, exclusive bool) bool {
+// TryLock locks a file until it is closed or the process ends. It does not wait.
+func TryLock(f *os.File, exclusive bool) bool {
 	how := uint32(windows.LOCKFILE_FAIL_IMMEDIATELY)
 	if exclusive {
 		how |= windows.LOCKFILE_EXCLUSIVE_LOCK

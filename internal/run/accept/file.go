@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/ktriage/ktriage/internal/live/journal"
 )
 
 // A File is the path of a ktriage.yaml. It need not exist.
@@ -47,14 +49,7 @@ func replace(path string, content []byte) error {
 	if err = errors.Join(err, old.Close()); err != nil {
 		return err
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(path), ".ktriage-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(temporary.Name())
-	_, err = temporary.Write(content)
-	if err = errors.Join(err, keepOwner(temporary, info), temporary.Chmod(info.Mode().Perm()), temporary.Sync(), temporary.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temporary.Name(), path)
+	return journal.WriteFileWith(path, content, func(f *os.File) error {
+		return errors.Join(keepOwner(f, info), f.Chmod(info.Mode().Perm()))
+	})
 }
