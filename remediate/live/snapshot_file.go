@@ -29,13 +29,8 @@ func (v verified) outcome(path string) remediate.Outcome {
 	}
 }
 
-// Save writes a snapshot to a file that appears when it is whole: blobs until
-// io.EOF, the last 32 bytes being the hash of those before. sum is that hash.
-func Save(path string, next func() ([]byte, error)) (sum string, size int64, err error) {
-	v, err := saveStream(path, os.Link, next)
-	return v.database, v.size, err
-}
-
+// saveStream writes a snapshot to a file that appears when it is whole. next returns its
+// parts until io.EOF. The last 32 bytes are the hash of those before.
 func saveStream(path string, link func(from, to string) error, next func() ([]byte, error)) (verified, error) {
 	part, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".part-*") // mode 0600
 	if err != nil {

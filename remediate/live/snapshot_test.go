@@ -49,12 +49,12 @@ func TestSnapshotIsWholeOrNotThere(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			dir := t.TempDir()
 			path := filepath.Join(dir, "x.db")
-			_, n, err := Save(path, tt.next)
+			v, err := saveStream(path, os.Link, tt.next)
 			left, _ := os.ReadDir(dir)
 			if tt.ok {
 				got, rerr := os.ReadFile(path)
-				if err != nil || rerr != nil || string(got) != string(whole) || n != int64(len(whole)) || len(left) != 1 {
-					t.Errorf("%v %v, %d bytes, files %v", err, rerr, n, left)
+				if err != nil || rerr != nil || string(got) != string(whole) || v.size != int64(len(whole)) || len(left) != 1 {
+					t.Errorf("%v %v, %d bytes, files %v", err, rerr, v.size, left)
 				}
 				return
 			}
@@ -66,7 +66,7 @@ func TestSnapshotIsWholeOrNotThere(t *testing.T) {
 	t.Run("what is there is not written over", func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "x.db")
 		os.WriteFile(path, []byte("precious"), 0o600)
-		if _, _, err := Save(path, stream(whole, 512, io.EOF)); err == nil {
+		if _, err := saveStream(path, os.Link, stream(whole, 512, io.EOF)); err == nil {
 			t.Error("it was")
 		}
 		if b, _ := os.ReadFile(path); string(b) != "precious" {
