@@ -79,6 +79,15 @@ func (e nodeEditor) uncordon(summary string, names ...string) Change {
 	return c.unless(underMaintenance).givingUp("the cordon, which keeps new pods off the node")
 }
 
+// uncordonEach is for nodes whose names are unknown. Nor is it known then whether a program holds one, which ktriage fix checks.
+func (e nodeEditor) uncordonEach() Change {
+	l := sh("{ktriage fix object node/{node} --remove spec.unschedulable}")
+	if !e.isCluster {
+		l = sh("kubectl uncordon {node}")
+	}
+	return decide("uncordon each node", l).unless(underMaintenance)
+}
+
 // untaint removes the taints with a key. If the effect is not empty, it removes only the taint with that effect.
 func (e nodeEditor) untaint(summary string, taint fit.Taint, names ...string) Change {
 	hasSeveral := func(name string) bool {

@@ -220,3 +220,23 @@ func TestClosedToAll(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreadNodesAreUncordonedThroughTheGuard(t *testing.T) {
+	waiter := pods.Waiter{Namespace: "shop", Name: "web-1", Cause: pods.Unschedulable}
+	waiter.Said = pods.ParseMessage("0/600 nodes are available: 600 node(s) were unschedulable.")
+	for isCluster, want := range map[bool]string{true: "ktriage fix object node/NODE --remove spec.unschedulable", false: "kubectl uncordon NODE"} {
+		got := Groups(Input{IsCluster: isCluster, Waiters: pods.Waiters{Pods: []pods.Waiter{waiter}}})[0].Changes[0].Commands
+		if len(got) != 2 || got[1] != want {
+			t.Errorf("got %q, want a listing and %q", got, want)
+		}
+	}
+}
+
+func TestANodeThatIsDownForItsRebootIsNotUncordoned(t *testing.T) {
+	node := cordonedNode("a", time.Minute, corev1.Taint{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule})
+	node.ManagedFields[0].Manager = "kured"
+	changes := clusterWith(new(corev1.Pod), node).Changes
+	if len(changes) != 1 || !strings.HasPrefix(changes[0].Summary, "wait for kured") || !slices.Equal(changes[0].Commands, []string{"kubectl describe node a"}) {
+		t.Errorf("got %+v", changes)
+	}
+}

@@ -67,9 +67,11 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		wait, isHeld := x.nodeEditor.await(reopened(c))
 		together, isTogether := x.reopening(c)
 		isTogether = isTogether && m == restores
-		mends := func(e fit.Edit) bool { return e.Kind == fit.MendNode } // that says to wait, and has no command
-		if isHeld && !isTogether && !slices.ContainsFunc(c.Edits, mends) {
-			if len(reopened(c)) == len(c.Edits) && x.isCandidate(c.Node) {
+		if isHeld && !isTogether {
+			isOther := func(e fit.Edit) bool { // a node needs mending while it reboots
+				return e.Kind != fit.Uncordon && e.Kind != fit.RemoveTaint && e.Kind != fit.MendNode
+			}
+			if !slices.ContainsFunc(c.Edits, isOther) && x.isCandidate(c.Node) {
 				waits = append(waits, wait)
 			}
 			continue

@@ -102,7 +102,7 @@ func reasonAdvice(x Group, s subject) Change {
 	if len(reasons) == 0 {
 		return decide("fix what the scheduler's message names").after("read the pod's events", s.describe())
 	}
-	c, l := s.forReason(reasons[0], x.pod)
+	c, l := s.forReason(reasons[0], x.pod, x.nodeEditor)
 	options := []string{c.Summary} // in the order in which to try them
 	var provisos []string
 	if x.quota {
@@ -200,7 +200,7 @@ func (g Group) reasons() (out []pods.Reason) {
 	return out
 }
 
-func (s subject) forReason(r pods.Reason, w pods.Waiter) (Change, look) {
+func (s subject) forReason(r pods.Reason, w pods.Waiter, nodes nodeEditor) (Change, look) {
 	for _, a := range byReason {
 		if strings.Contains(r.Text, a.part) && r.Kind != pods.Resources && r.Kind != pods.Taint || r.Text == a.part {
 			fix := strings.ReplaceAll(a.fix, "OWNER", s.holder())
@@ -219,8 +219,7 @@ func (s subject) forReason(r pods.Reason, w pods.Waiter) (Change, look) {
 	case pods.Taint, pods.NodeDown, pods.Uninitiated:
 		return s.forTaint(r, w)
 	case pods.Cordoned:
-		return decide("uncordon each node", sh("kubectl uncordon {node}")).unless(underMaintenance),
-			listing("list the cordoned nodes", "get nodes --field-selector spec.unschedulable=true")
+		return nodes.uncordonEach(), listing("list the cordoned nodes", "get nodes --field-selector spec.unschedulable=true")
 	case pods.Placement:
 		what := "the nodeSelector or required node affinity"
 		if named, ok := strings.CutPrefix(r.Text, "didn't match "); ok && !strings.HasPrefix(named, "Pod's") {
