@@ -20,6 +20,7 @@ func TestANodeIsHeldWhileItsCloserIsAtWork(t *testing.T) {
 		age                 time.Duration
 		pod                 string
 		isBlocked           bool
+		drainScheduled      corev1.ConditionStatus
 		want                string
 	}{
 		"a person":                        {manager: "kubectl", pod: "kured-x7k2p"},
@@ -34,6 +35,9 @@ func TestANodeIsHeldWhileItsCloserIsAtWork(t *testing.T) {
 		"the Job of another node":         {manager: "kubectl", pod: "apply-agent", labels: tags{"upgrade.cattle.io/node": "b"}},
 		"the MCO drains":                  {annotations: tags{"machineconfiguration.openshift.io/desiredDrain": "drain-rendered-1"}, want: "the Machine Config Operator"},
 		"the MCO has finished":            {annotations: tags{"machineconfiguration.openshift.io/desiredDrain": "uncordon-rendered-1"}},
+		"draino drains":                   {manager: "kubectl", drainScheduled: "True", pod: "draino-1", want: "draino"},
+		"draino has drained":              {manager: "draino", drainScheduled: "False", pod: "draino-1", want: "draino"},
+		"a person, long after draino":     {manager: "kubectl", drainScheduled: "False", pod: "draino-1"},
 		"Talos":                           {annotations: tags{"talos.dev/cordoned": "true"}, want: "Talos"},
 		"Flatcar":                         {annotations: tags{"flatcar-linux-update.v1.flatcar-linux.net/reboot-in-progress": "true"}, want: "Flatcar's update operator"},
 		"Cluster API deletes the Machine": {manager: "manager", annotations: tags{"cluster.x-k8s.io/machine": "a"}, age: 3 * time.Hour, want: "Cluster API"},
@@ -43,6 +47,9 @@ func TestANodeIsHeldWhileItsCloserIsAtWork(t *testing.T) {
 		node.ManagedFields = []metav1.ManagedFieldsEntry{{
 			Manager: tt.manager, Time: &metav1.Time{Time: now.Add(-tt.age)}, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:unschedulable":{}}}`),
 		}}
+		if tt.drainScheduled != "" {
+			node.Status.Conditions = []corev1.NodeCondition{{Type: "DrainScheduled", Status: tt.drainScheduled}}
+		}
 		objects.Strip(node)
 		w := World{At: now}
 		w.add(node)

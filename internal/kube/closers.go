@@ -57,9 +57,11 @@ var Closers = []Closer{
 	{Name: "system-upgrade-controller", Purpose: Upgrade, NodeLabel: "upgrade.cattle.io/node"},
 	// medik8s/node-maintenance-operator, controllers/taint.go.
 	{Name: "the Node Maintenance Operator", Purpose: Maintenance, Pod: "node-maintenance", taints: []string{"medik8s.io/drain"}},
-	// planetlabs/draino, internal/kubernetes/drainer.go.
+	// planetlabs/draino, internal/kubernetes/drainer.go. After a drain, its condition stays on the node for good, as False.
 	{Name: "draino", Purpose: Maintenance, Pod: "draino", marks: func(n *corev1.Node) bool {
-		return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool { return c.Type == "DrainScheduled" })
+		return CordonEntry(n).Manager == "draino" || slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
+			return c.Type == "DrainScheduled" && c.Status == corev1.ConditionTrue
+		})
 	}},
 	// kubernetes-sigs/cluster-api, controllers/remote/restconfig.go. Its binary is named manager, and cordons a node to delete its Machine.
 	{Name: "Cluster API", Purpose: Termination, marks: func(n *corev1.Node) bool {
