@@ -9,11 +9,8 @@ import (
 )
 
 var (
-	loginUnit = lazyregexp.New(`^(?:session-\w+\.scope|sshd?\.service)$`)
-	cronUnit  = lazyregexp.New(`^(?:crond?|atd)\.service$`)
-	// mustNotPause matches what serves logins and jobs, and what holds something until it ends.
-	// For example, etcd reuses no free page while etcdctl saves a snapshot.
-	mustNotPause = lazyregexp.New(`(?i)^(?:ssh|cron|atd|login|su|tmux|screen|systemd|etcd|kubeadm|rpm|zypper)`)
+	loginUnit    = lazyregexp.New(`^(?:session-\w+\.scope|sshd?\.service)$`)
+	cronUnit     = lazyregexp.New(`^(?:crond?|atd)\.service$`)
 	plainProcess = lazyregexp.New(`^\w[\w.-]*$`)
 	shells       = []string{"bash", "dash", "fish", "ksh", "sh", "tcsh", "zsh"}
 )
@@ -27,7 +24,7 @@ func pausable(u host.User) string {
 		name, pid = u.Parent, u.ParentPID
 	}
 	isJob := u.Pod == "" && pid > 1 && (isLogin || cronUnit().MatchString(u.Unit))
-	isNeeded := slices.ContainsFunc([]string{name, u.Name}, mustNotPause().MatchString) || program.MustKeepRunning(name, u.Name)
+	isNeeded := program.MustNotPause(name, u.Name) || program.MustKeepRunning(name, u.Name)
 	if !isJob || isNeeded || !plainProcess().MatchString(name) {
 		return ""
 	}

@@ -131,7 +131,7 @@ func (t Taker) Unit() string {
 // StoppablePod returns the pod that takes the disk, as namespace/name. It returns "" for a pod on which the cluster may depend.
 func (t Taker) StoppablePod() string {
 	namespace, _, isNamed := strings.Cut(t.user.Pod, "/")
-	if t.resource != Disk || !isNamed || namespace == "kube-system" || program.MustKeepRunning(t.user.Pod, t.user.Name) || mustNotPause().MatchString(t.user.Name) {
+	if t.resource != Disk || !isNamed || namespace == "kube-system" || program.MustKeepRunning(t.user.Pod, t.user.Name) || program.MustNotPause(t.user.Name) {
 		return ""
 	}
 	return t.user.Pod
@@ -167,7 +167,7 @@ func (t Taker) Remedy(node string) checks.Remedy {
 		r.Title, r.Command = "lower the CPU weight of {unit} until the next boot", "systemctl set-property --runtime {unit} CPUWeight="+program.LowCPUWeight
 		r.Equivalent = t.edit(edit.Change{Op: edit.LowerCPUWeight})
 		r.Unless, r.Cost.GivesUp = "", "some of that service's throughput while the CPUs are busy"
-	case t.user.Starter == host.BySystem:
+	case t.user.Starter == host.BySystem, t.user.Starter == host.ByHand && program.MustNotPause(t.user.Name):
 		r.Title = "give {unit} another disk or an I/O limit"
 	case t.user.Starter == host.ByHand: // a stop would delete the unit
 		r.Title, r.Command = "pause {unit}; before it continues, give it another disk or an I/O limit", "systemctl kill --signal=STOP {unit}"

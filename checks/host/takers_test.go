@@ -29,6 +29,18 @@ func TestTakerOf(t *testing.T) {
 			Disk, []host.User{{Name: "dd", Owner: host.Owner{Unit: "copy.service", Starter: host.ByHand}, Written: 200 * mib}},
 			"copy.service (process dd) writes 20.0 MiB/s", "systemctl kill --signal=STOP {unit}",
 		},
+		"a transient snapshot of etcd": {
+			Disk, []host.User{{Name: "etcdctl", Owner: host.Owner{Unit: "save.service", Starter: host.ByHand}, Written: 200 * mib}},
+			"save.service (process etcdctl) writes 20.0 MiB/s", "",
+		},
+		"the FUSE daemon of a volume": {
+			Disk, []host.User{{Name: "mount-s3", Owner: host.Owner{Unit: "mount-s3-1.9.service", Starter: host.ByHand}, Written: 200 * mib}},
+			"mount-s3-1.9.service (process mount-s3) writes 20.0 MiB/s", "",
+		},
+		"a timer updates packages": {
+			Disk, []host.User{{Name: "zypper", Owner: host.Owner{Unit: "os-update.service", Starter: host.ByTimer}, Written: 200 * mib}},
+			"os-update.service (process zypper) writes 20.0 MiB/s", "",
+		},
 		"a component uses more": {CPU, []host.User{etcd, scan}, "", ""},
 		"too little":            {Disk, []host.User{{Name: "dd", PID: 9, Written: mib}}, "", ""},
 		"another disk":          {Disk, []host.User{{Name: "dd", PID: 9, Written: 900 * mib, Far: 900 * mib}}, "", ""},

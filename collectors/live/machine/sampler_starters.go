@@ -31,10 +31,10 @@ func (s *Sampler) starterOf(name string) host.Starter {
 	}
 	switch {
 	case exists(name + ".socket"):
+	case existsIn("/run/systemd/transient", name+".service"): // even with a timer, which is transient too
+		return host.ByHand
 	case exists(name + ".timer"), exists("timers.target.wants/" + name + ".timer"): // an instance of a template has only the link
 		return host.ByTimer
-	case existsIn("/run/systemd/transient", name+".service"):
-		return host.ByHand
 	}
 	return host.BySystem
 }

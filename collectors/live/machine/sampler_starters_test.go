@@ -12,6 +12,7 @@ func TestWhatStartsAService(t *testing.T) {
 	root := t.TempDir()
 	for _, file := range []string{
 		"etc/systemd/system/backup.timer", "etc/systemd/system/timers.target.wants/dump@db.timer", "run/systemd/transient/copy.service",
+		"run/systemd/transient/poll.service", "run/systemd/transient/poll.timer",
 		"usr/lib/systemd/system/snapd.socket", "usr/lib/systemd/system/snapd.timer", "usr/lib/systemd/system/fapolicyd.service",
 	} {
 		file = filepath.Join(root, file)
@@ -24,7 +25,7 @@ func TestWhatStartsAService(t *testing.T) {
 	}
 	sampler := NewSampler(Config{Root: root})
 	for unit, want := range map[string]host.Starter{
-		"backup.service": host.ByTimer, "dump@db.service": host.ByTimer, "copy.service": host.ByHand,
+		"backup.service": host.ByTimer, "dump@db.service": host.ByTimer, "copy.service": host.ByHand, "poll.service": host.ByHand,
 		"snapd.service": host.BySystem, "fapolicyd.service": host.BySystem, "session-4.scope": "",
 	} {
 		users := []host.User{{Owner: host.Owner{Unit: unit}}}

@@ -80,9 +80,8 @@ func (p properties) hasTimer() bool {
 // isJob reports whether a timer or systemd-run has started the service.
 func (p properties) isJob() bool { return p.hasTimer() || p["Transient"] == "yes" }
 
-// names returns that of a service, and those of the programs that it starts.
-func (p properties) names() []string {
-	names := []string{p["Id"]}
+// programs returns the names of those that a service starts.
+func (p properties) programs() (names []string) {
 	for _, match := range executable().FindAllStringSubmatch(p["ExecStart"], -1) {
 		names = append(names, path.Base(match[1]))
 	}
@@ -113,7 +112,7 @@ func (a *Action) Preview(ctx context.Context) ([]string, error) {
 		return nil, fmt.Errorf("this node has no service %s: %w", a.unit, txn.ErrNoChange)
 	case !program.IsOwnService(service["Id"]): // the given name may be an alias
 		return nil, fmt.Errorf("%s is a part of Kubernetes or of the system", service["Id"])
-	case program.MustKeepRunning(service.names()...):
+	case program.MustKeepRunning(append(service.programs(), service["Id"])...):
 		refusal := fmt.Errorf("%s seems to be a database, a storage server, a network service or a package manager", a.unit)
 		return nil, usererr.Hint(refusal, "if the cluster does not depend on it, use systemctl on the node")
 	case a.change.Op == edit.LowerCPUWeight:
@@ -126,12 +125,23 @@ func (a *Action) Preview(ctx context.Context) ([]string, error) {
 	case a.change.Op == edit.LimitCPU:
 		return a.previewLimit(service)
 	case a.change.Op == edit.Pause:
-		return []string{"pause the processes of " + a.unit + " with SIGSTOP", a.wayBack()}, nil
-	case !service.hasTimer():
+		return a.previewPause(service)
+	case service["Transient"] == "yes": // a stop deletes it, and the timer that systemd-run has made for it
 		refusal := fmt.Errorf("%s is a transient unit, so it could not be started again", a.unit)
 		return nil, usererr.Hint(refusal, "use --"+string(edit.Pause))
 	}
 	return a.previewStop(ctx, service)
+}
+
+func (a *Action) previewPause(service properties) ([]string, error) {
+	switch {
+	case !service.runs():
+		return nil, fmt.Errorf("%s does not run: %w", a.unit, txn.ErrNoChange)
+	case program.MustNotPause(service.programs()...):
+		refusal := fmt.Errorf("%s may hold something that others need until it ends", a.unit)
+		return nil, usererr.Hint(refusal, "let it finish, or use systemctl on the node")
+	}
+	return []string{"pause the processes of " + a.unit + " with SIGSTOP", a.wayBack()}, nil
 }
 
 func (a *Action) previewWeight(service properties) ([]string, error) {

@@ -46,6 +46,9 @@ func TestActions(t *testing.T) {
 		"fapolicyd.service": active + unlimited + "CPUWeight=[not set]\n",
 		"snapd.service":     active + "TriggeredBy=snapd.socket\nCPUWeight=200\n",
 		"mirror.service":    active + unlimited + "Transient=yes\nCPUWeight=5\n",
+		"save.service":      active + "Transient=yes\nExecStart={ path=/usr/bin/etcdctl ; argv[]=etcdctl snapshot save /srv/a.db }\n",
+		"geesefs-a.service": active + unlimited + "Transient=yes\n",
+		"poll.service":      active + "Transient=yes\nTriggeredBy=scan.timer\n",
 		"export.timer":      active,
 		"backup.timer":      active + "TimersCalendar={ OnCalendar=*-*-* *:15:00 ; next_elapse=(null) }\nTimersMonotonic={ OnUnitActiveUSec=1h 30min ; next_elapse=0 }\n",
 		"sync.service":      "ActiveState=inactive\nTriggeredBy=sync.timer\nRequiredBy=sync.timer\n",
@@ -83,6 +86,11 @@ func TestActions(t *testing.T) {
 		{"mirror.service", stop, "could not be started again", ""},
 		{"mirror.service", pause, "--signal=CONT mirror.service", "kill --signal=STOP -- mirror.service"},
 		{"mirror.service", lower, "weight of only 5", ""},
+		{"save.service", pause, "others need until it ends", ""},
+		{"geesefs-a.service", pause, "a storage server", ""},
+		{"geesefs-a.service", limit, "a storage server", ""},
+		{"poll.service", stop, "could not be started again", ""},
+		{"sync.service", pause, "does not run", ""},
 		{"*.service", stop, "not the name of a service", ""},
 	} {
 		node := systemd{units: units}

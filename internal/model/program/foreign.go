@@ -23,7 +23,8 @@ func IsOwnService(unit string) bool {
 const LowCPUWeight = "10"
 
 var uninterruptible = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres|patroni|kine|dqlite|mongod|ceph|gluster|drbd|iscsi|nfs|` +
-	`longhorn|portworx|minio|zfs|multipath|linstor|libvirt|qemu|vault|consul|redis|apt|dpkg|dnf|yum|unattended|packagekit|` +
+	`longhorn|portworx|minio|zfs|multipath|linstor|libvirt|qemu|vault|consul|redis|apt|dpkg|dnf|yum|rpm|zypper|unattended|packagekit|` +
+	`mount-s3|geesefs|` + // CSI drivers start these FUSE daemons as transient units, which look like jobs of systemd-run
 	`(?i:network)|netplan|dhclient|dhcpcd|resolv|dnsmasq|chrony|ntp|keepalived|haproxy|nginx|envoy|openvswitch|ovs|wg-quick|wireguard|` +
 	`tailscale|openvpn|strongswan|bird|frr|firewalld|cri-docker|snap\.k8s`)
 
@@ -31,4 +32,12 @@ var uninterruptible = lazyregexp.New(`mysqld|mariadbd|mariadb\.|mysql\.|postgres
 // database, storage server, load balancer or network service on which a cluster may depend.
 func MustKeepRunning(names ...string) bool {
 	return slices.ContainsFunc(names, uninterruptible().MatchString)
+}
+
+var unpausable = lazyregexp.New(`(?i)^(?:ssh|cron|atd|login|su|tmux|screen|systemd|etcd|kubeadm|rpm|zypper)`)
+
+// MustNotPause reports whether one of some programs serves logins and jobs, or holds something until it ends.
+// For example, etcd reuses no free page while etcdctl saves a snapshot.
+func MustNotPause(names ...string) bool {
+	return slices.ContainsFunc(names, unpausable().MatchString)
 }
