@@ -40,7 +40,8 @@ func valueOf(settings []host.Assignment, key string) string {
 
 func hasSystemdCgroup(runtime host.ProgramSetup) bool {
 	return slices.ContainsFunc(runtime.Config, func(a host.Assignment) bool {
-		return strings.HasSuffix(a.Name, ".runtimes.runc.options."+edit.SystemdCgroup) && a.Value == "true"
+		isIgnored := strings.HasPrefix(a.Name, setup.FullPluginTable) && cmp.Or(valueOf(runtime.Config, "version"), "1") == "1"
+		return strings.HasSuffix(a.Name, ".runtimes.runc.options."+edit.SystemdCgroup) && a.Value == "true" && !isIgnored
 	})
 }
 

@@ -20,6 +20,7 @@ func TestContainerdGetsTheKubeletsCgroupDriver(t *testing.T) {
 	}{
 		{"the default configuration", mismatched, "version=2 " + systemdCgroupKey + "=false", "SystemdCgroup=true", 2},
 		{"a file without a version", mismatched, "root=/data", "SystemdCgroup=true", 2},
+		{"a table that needs a version", mismatched, systemdCgroupKey + "=true", "SystemdCgroup=true", 2},
 		{"the drivers match", matched, "version=2", "", 2},
 		{"cgroup v1 tolerates it", mismatched, "version=2", "", 1},
 		{"the file is already corrected", mismatched, "version=2 " + systemdCgroupKey + "=true", "", 2},

@@ -30,15 +30,18 @@ func setSystemdCgroup(config []host.Assignment, value string) (changes []edit.Ch
 	for _, a := range config {
 		values[a.Name] = a.Value
 	}
-	namesPlugin := func(a host.Assignment) bool {
-		return strings.HasPrefix(a.Name, "plugins.") || a.Name == "required_plugins" || a.Name == "disabled_plugins"
+	// A table with a full name needs version 2. In version 1, containerd 1.x ignores it, and 2.x takes either it or
+	// plugins.cri at random. Source: cmd/containerd/server/config/config.go, v1Migrate.
+	mayHaveShortName := func(a host.Assignment) bool {
+		isShort := strings.HasPrefix(a.Name, "plugins.") && !strings.HasPrefix(a.Name, setup.FullPluginTable)
+		return isShort || a.Name == "required_plugins" || a.Name == "disabled_plugins"
 	}
 	table := `plugins."io.containerd.grpc.v1.cri".containerd.`
 	switch version := cmp.Or(values["version"], "1"); {
 	case version == "2":
 	case version != "1":
 		table = `plugins."io.containerd.cri.v1.runtime".containerd.`
-	case slices.ContainsFunc(config, namesPlugin): // version 2 rejects the short names of plugins
+	case slices.ContainsFunc(config, mayHaveShortName): // version 2 rejects the short names of plugins
 		table = "plugins.cri.containerd."
 	default:
 		set("version", "2")

@@ -19,7 +19,10 @@ func TestSystemdCgroupIsSetWhereContainerdReadsIt(t *testing.T) {
 	for name, tt := range map[string]struct{ before, want string }{
 		"Docker's file": {"disabled_plugins = ['cri']\n", "version = 2\n[" + v2 + runc + "[" + v2 + ".runtimes.runc" + option},
 		"version 1":     {"[" + v1 + runc, "[" + v1 + runc + "[" + v1 + ".runtimes.runc" + option},
-		"version 3":     {"version = 3\n", "version = 3\n[" + v3 + runc + "[" + v3 + ".runtimes.runc" + option},
+		"Docker's file with a table of version 2": {
+			"disabled_plugins = ['cri']\n[" + v2 + runc, "version = 2\n[" + v2 + runc + "[" + v2 + ".runtimes.runc" + option,
+		},
+		"version 3": {"version = 3\n", "version = 3\n[" + v3 + runc + "[" + v3 + ".runtimes.runc" + option},
 		"another default runtime": {
 			"version = 2\n[" + v2 + "]\ndefault_runtime_name = 'crun'\nruntimes.crun.runtime_type = 'own'\n",
 			"version = 2\n[" + v2 + "]\ndefault_runtime_name = 'crun'\nruntimes.crun.runtime_type = 'own'\n[" + v2 + ".runtimes.crun" + option,

@@ -61,6 +61,9 @@ var Directives = []ServiceSetting{
 // RuncType is the runtime_type of containerd's handler runc.
 const RuncType = "io.containerd.runc.v2"
 
+// FullPluginTable begins the keys of a table with a plugin's full name. containerd 1.x ignores it in a file without a version.
+const FullPluginTable = `plugins."io.containerd.`
+
 // The cgroup drivers. The kubelet and containerd default to cgroupfs.
 const (
 	Cgroupfs      = "cgroupfs"
