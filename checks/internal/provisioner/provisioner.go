@@ -51,10 +51,10 @@ func blamePodSecurity(v *checks.Verdict, deployment, level string) {
 	v.OnlyRemedy(repairs(namespace, name, level)...)
 }
 
-// repairs relaxes a namespace as the first choice only if it is named after the provisioner. A tenant can name a Deployment so,
-// but not a namespace. Any other namespace is shared, so the provisioner should leave it.
+// repairs relaxes a namespace as the first choice only if it is that of the provisioner's manifest. Any other may be shared,
+// or a tenant's own: where namespaces are self-service, a tenant can name both it and a Deployment after the provisioner.
 func repairs(namespace, name, level string) (out []checks.Remedy) {
-	isDedicated := strings.Contains(namespace, localPath)
+	isDedicated := namespace == "local-path-storage"
 	if !isDedicated {
 		title := "move Deployment " + namespace + "/" + name + " to a namespace of its own that allows privileged pods"
 		out = append(out, checks.Remedy{Title: title, Risk: checks.Disruptive})
