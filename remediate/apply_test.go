@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 func b64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
@@ -109,7 +110,7 @@ func TestNothingIsJudgedByWhatWasSeenBeforeAnAction(t *testing.T) {
 
 func planOf(t *testing.T) (*Plan, *fake) {
 	t.Helper()
-	p, err := make3(t, &Defrag, Options{Settle: DefaultSettle}, nil)
+	p, err := make3(t, &Defrag, Options{Settle: edit.DefaultSettle}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +127,7 @@ func TestApplyTakesAllSteps(t *testing.T) {
 	if !slices.Equal(f.did, fourSteps) {
 		t.Errorf("did %q", f.did)
 	}
-	if took := f.now.Sub(checktest.Now); took < 3*time.Duration(DefaultSettle) {
+	if took := f.now.Sub(checktest.Now); took < 3*time.Duration(edit.DefaultSettle) {
 		t.Errorf("it took %s: the pauses between members are missing", took)
 	}
 	rs, _, err := ReadJournal(&f.log, p.Digest)
@@ -443,7 +444,7 @@ func TestWindow(t *testing.T) {
 func TestRule(t *testing.T) {
 	db := etcd.Space{Size: 1 << 30, InUse: 1 << 29, Quota: 2 << 30}
 	for text, want := range map[string]bool{
-		DefaultRule: true, "fragmentation > 0.6": false, "free == 512*MiB": true, "usage == 0.5": true, "true": true,
+		edit.DefaultRule: true, "fragmentation > 0.6": false, "free == 512*MiB": true, "usage == 0.5": true, "true": true,
 	} {
 		r, err := ParseRule(text)
 		if err != nil {
@@ -460,7 +461,7 @@ func TestRule(t *testing.T) {
 	}
 	// Of a quota that is not known nothing is assumed, and what does not depend
 	// on it is judged all the same.
-	r, _ := ParseRule(DefaultRule)
+	r, _ := ParseRule(edit.DefaultRule)
 	db.Quota = 0
 	if got, err := r.Matches(db); err != nil || !got {
 		t.Errorf("got %v, %v: its fragmentation suffices", got, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // CompactHistory drops old revisions.
@@ -22,16 +23,10 @@ etcd-defrag returns them to the file system.`,
 	plan: planCompact,
 }
 
-// A Sight is the last revision of a cluster at some time, as ktriage saw it.
-type Sight struct {
-	At       time.Time `json:"at"` // by the clock of this machine
-	Revision int64     `json:"revision"`
-}
-
 func planCompact(p *planner) error {
 	keep := time.Duration(p.Options.Keep)
 	if keep == 0 {
-		keep = time.Duration(DefaultKeep)
+		keep = time.Duration(edit.DefaultKeep)
 	}
 	if p.Options.Aggressive {
 		p.note("--aggressive: every watch and paged list that is open restarts, all at once")

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
@@ -24,7 +25,7 @@ is transferred and the old leader goes last. All members must be healthy in betw
 }
 
 func planDefrag(p *planner) error {
-	rule, err := ParseRule(cmp.Or(p.Options.Rule, DefaultRule))
+	rule, err := ParseRule(cmp.Or(p.Options.Rule, edit.DefaultRule))
 	if err != nil {
 		return err
 	}
@@ -68,7 +69,7 @@ func planDefrag(p *planner) error {
 		}
 		chosen = append(chosen, m)
 	}
-	return p.defragment(chosen, "the rule selects it: "+cmp.Or(p.Options.Rule, DefaultRule))
+	return p.defragment(chosen, "the rule selects it: "+cmp.Or(p.Options.Rule, edit.DefaultRule))
 }
 
 // defragment adds the steps for members in order, the leader being the last.

@@ -29,14 +29,14 @@ const (
 
 func noSpaceFacts(o Options, _ time.Time) []collectors.Any {
 	facts := etcdFacts()
-	for _, namespace := range o.eventNamespaces() {
+	for _, namespace := range eventNamespaces(o) {
 		facts = append(facts, etcd.StoredEvents(namespace))
 	}
 	return facts
 }
 
 // eventNamespaces returns the namespaces whose Events etcd-nospace deletes. The empty name stands for all.
-func (o Options) eventNamespaces() []string {
+func eventNamespaces(o Options) []string {
 	switch {
 	case !o.DeleteEvents:
 		return nil
@@ -53,7 +53,7 @@ func (p *planner) deleteEvents() (hasSteps bool, _ error) {
 	if p.Options.NoSnapshot {
 		undo = "deleted Events cannot be brought back"
 	}
-	for _, namespace := range p.Options.eventNamespaces() {
+	for _, namespace := range eventNamespaces(p.Options) {
 		keys := etcd.EventKeys(prefix, namespace)
 		count, gap := etcd.StoredEvents(namespace).Of(p.snap, target(p.State.Leader))
 		if gap != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 func TestNoSpaceDuringAnUpgrade(t *testing.T) {
@@ -61,7 +62,7 @@ func TestNoSpaceHintRemovesADeadLearner(t *testing.T) {
 		" --assume-down": {leaderMetrics + "first": hangs, leaderMetrics + "last": hangs},
 	} {
 		state := noSpace(merged(dead, change))
-		o := Options{AllowDown: flags == " --allow-down", File: "/a.db", SettleLimit: DefaultSettleLimit}
+		o := Options{AllowDown: flags == " --allow-down", File: "/a.db", SettleLimit: edit.DefaultSettleLimit}
 		_, err := make3(t, &NoSpace, o, state)
 		var refusal *Refusal
 		if want := "ktriage fix etcd-member-remove --members 4" + flags; !errors.As(err, &refusal) || !strings.HasSuffix(refusal.Hint, want) {
@@ -104,10 +105,10 @@ func TestEventsAreDeletedBetweenTheSnapshotAndTheCompaction(t *testing.T) {
 			}
 		}
 	}
-	if err := (Options{DeleteEvents: true, Namespaces: []string{}, SettleLimit: 1}).Check(); err == nil {
+	if err := CheckOptions(Options{DeleteEvents: true, Namespaces: []string{}, SettleLimit: 1}); err == nil {
 		t.Error("an empty --namespaces selects all namespaces")
 	}
-	if err := (Options{DeleteEvents: true, Reasons: []string{"BackOff"}, SettleLimit: 1}).Check(); err == nil {
+	if err := CheckOptions(Options{DeleteEvents: true, Reasons: []string{"BackOff"}, SettleLimit: 1}); err == nil {
 		t.Error("--reasons is accepted, and would be ignored")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/events"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/safety"
 )
@@ -30,16 +31,10 @@ const (
 )
 
 const (
-	// DefaultOlderThan is how long API servers keep Events by themselves:
-	// --event-ttl.
-	DefaultOlderThan = Duration(time.Hour)
 	// minOlderThan keeps what an operator is about to look at, and what whoever
 	// wrote it may still count up.
 	minOlderThan = Duration(10 * time.Minute)
-	// DefaultRate of deletions a second is a small part of what a control plane
-	// writes when it is busy, and each of them is a write of etcd.
-	DefaultRate = 50
-	maxRate     = 500
+	maxRate      = 500
 	// pruneAtOnce is how many one step deletes: a stop is heeded between steps,
 	// and at the default rate one takes ten seconds.
 	pruneAtOnce = 500
@@ -61,30 +56,30 @@ next compaction. It works under NOSPACE; run etcd-nospace afterwards.`,
 	Kube:   true,
 	Window: 3 * time.Second,
 	facts: func(o Options, at time.Time) []collectors.Any {
-		return []collectors.Any{cluster.UID, cluster.Halted, apiserver.Fairness, etcd.RaisedAlarms, events.Old(o.filter(at))}
+		return []collectors.Any{cluster.UID, cluster.Halted, apiserver.Fairness, etcd.RaisedAlarms, events.Old(eventFilter(o, at))}
 	},
 	plan: planEventsPrune,
 }
 
-// filter says which Events the options mean, of a plan that is made at a time.
-func (o Options) filter(made time.Time) events.Filter {
+// eventFilter says which Events the options mean, of a plan that is made at a time.
+func eventFilter(o Options, made time.Time) events.Filter {
 	older := o.OlderThan
 	if older == 0 {
-		older = DefaultOlderThan
+		older = edit.DefaultOlderThan
 	}
 	return events.Filter{Before: made.Add(-time.Duration(older)).UTC().Truncate(time.Second), Namespaces: o.Namespaces, Reasons: o.Reasons}
 }
 
 func planEventsPrune(p *planner) error {
-	t, gap := events.Old(p.Options.filter(p.Created)).One(p.snap)
+	t, gap := events.Old(eventFilter(p.Options, p.Created)).One(p.snap)
 	if gap != nil {
 		return &Refusal{fmt.Errorf("cannot list Events: %w", gap), gap.Remedy}
 	}
 	if t.Skew.Abs() > clockSkew {
 		return refusef("set this machine's clock", "the API server's clock and this machine's are %s apart: Event ages are unreliable", checks.Span(t.Skew.Abs()))
 	}
-	f := p.Options.filter(p.Created)
-	p.note("%s of %d last occurred before %s%s", checks.Count(t.Old, "Event"), t.All, f.Before.Format(time.RFC3339), p.Options.only())
+	f := eventFilter(p.Options, p.Created)
+	p.note("%s of %d last occurred before %s%s", checks.Count(t.Old, "Event"), t.All, f.Before.Format(time.RFC3339), eventSelection(p.Options))
 	const told = 20
 	for _, g := range t.Groups[:min(len(t.Groups), told)] {
 		p.note("  %d in %s for %s (%s), the oldest %s old", g.N, g.Namespace, g.Reason, g.Type, checks.Span(p.snap.At.Sub(g.Oldest)))
@@ -104,7 +99,7 @@ func planEventsPrune(p *planner) error {
 	}
 	rate := p.Options.Rate
 	if rate == 0 {
-		rate = DefaultRate
+		rate = edit.DefaultRate
 	}
 	left := maxPrune
 	saved := p.saved("events", "pruned")
@@ -116,7 +111,7 @@ func planEventsPrune(p *planner) error {
 				Action: Action{Kind: PruneEvents, Target: collectors.Target{Component: collectors.APIServer, Name: "events/" + ns}, Args: map[string]string{
 					ArgNamespace: ns, ArgBefore: f.Before.Format(time.RFC3339), ArgReasons: strings.Join(f.Reasons, ","), ArgLimit: strconv.Itoa(some), ArgRate: strconv.Itoa(rate), ArgSaved: saved,
 				}},
-				Why:    fmt.Sprintf("%s of namespace %s last occurred before %s%s", checks.Count(t.Of(ns), "Event"), ns, f.Before.Format(time.RFC3339), p.Options.only()),
+				Why:    fmt.Sprintf("%s of namespace %s last occurred before %s%s", checks.Count(t.Of(ns), "Event"), ns, f.Before.Format(time.RFC3339), eventSelection(p.Options)),
 				Effect: fmt.Sprintf("%d writes a second for %s; Event watchers see the deletions, nothing else is affected", rate, checks.Span(time.Duration(max(1, some/rate))*time.Second)),
 				Manual: fmt.Sprintf(`kubectl -n %s get events -o json | jq -r '.items[] | select(%s(.lastTimestamp // .eventTime // .metadata.creationTimestamp) < "%s") | .metadata.name' | head -%d | xargs -r kubectl -n %s delete event`, ns, jqReasons(f.Reasons), f.Before.Format(time.RFC3339), some, ns),
 				Undo:   "kubectl create -f " + command.Quote(saved) + "   # their TTL starts again",
@@ -141,8 +136,8 @@ func jqReasons(reasons []string) string {
 	return "(" + strings.Join(or, " or ") + ") and "
 }
 
-// only tells what the operator narrowed it to.
-func (o Options) only() string {
+// eventSelection tells what the operator narrowed it to.
+func eventSelection(o Options) string {
 	s := ""
 	if len(o.Reasons) > 0 {
 		s = " for " + checks.List(o.Reasons, 5)

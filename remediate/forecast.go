@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Forecast says what a recipe would do about the state that a diagnosis saw.
@@ -25,7 +26,7 @@ func (r *Recipe) Forecast(s *collectors.Snapshot, members, objects []string) (f 
 	if r == &SaveSnapshot || r == &EventsPrune { // they always have something to do
 		return f
 	}
-	o := Options{Members: members, Objects: objects, NoSnapshot: true, Rule: DefaultRule, Keep: DefaultKeep}
+	o := Options{Members: members, Objects: objects, NoSnapshot: true, Rule: edit.DefaultRule, Keep: edit.DefaultKeep}
 	pl := &planner{Plan: &Plan{Recipe: r.ID, Created: s.At, Options: o}, snap: s, preview: true}
 	if !r.Kube {
 		state, err := r.ReadState(s)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // FuzzJournal resumes a plan from a journal that is broken or hostile: no step
@@ -55,7 +56,7 @@ func FuzzJournal(f *testing.F) {
 // FuzzRule reads expressions: one that is taken judges every database, or says
 // that the quota is not known, and does so at a bounded cost.
 func FuzzRule(f *testing.F) {
-	for _, s := range []string{DefaultRule, "true", "size / free > 1", "usage > 0.8", "quota == 0", "size", "free - inUse * 9223372036854775807 > 0", "[1,2,3].all(x, [1,2].exists(y, x > y && size > x))", "'a'.matches('(a+)+$')", "size > size ? true : 1/0 > 0", "-size < 0 && !(inUse > 1)"} {
+	for _, s := range []string{edit.DefaultRule, "true", "size / free > 1", "usage > 0.8", "quota == 0", "size", "free - inUse * 9223372036854775807 > 0", "[1,2,3].all(x, [1,2].exists(y, x > y && size > x))", "'a'.matches('(a+)+$')", "size > size ? true : 1/0 > 0", "-size < 0 && !(inUse > 1)"} {
 		f.Add(s, int64(1<<30), int64(1<<29), int64(2<<30))
 	}
 	f.Add("size/quota > 0", int64(0), int64(0), int64(-1))
@@ -94,7 +95,7 @@ func FuzzDatedRevisions(f *testing.F) {
 	f.Add([]byte(`[{"at":"2027-01-02T02:50:05Z","revision":980},{"at":"0001-01-01T00:00:00Z","revision":9223372036854775807}]`), int64(300), int64(0), int64(-1), int64(-9), int64(0))
 	f.Add([]byte(`[{"at":"2026-01-02T03:04:05+14:00","revision":-1}]`), int64(1), int64(1), int64(1<<62), int64(1<<62), int64(1))
 	f.Fuzz(func(t *testing.T, b []byte, keepSeconds, compacted, since, written, target int64) {
-		var seen []Sight
+		var seen []edit.Sight
 		keep := time.Duration(keepSeconds) * time.Second
 		if json.Unmarshal(b, &seen) != nil || keep <= 0 {
 			return

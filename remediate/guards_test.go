@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // whole is a healthy cluster of three on which every guard is OK: cp-1 leads.
@@ -553,7 +554,7 @@ func TestCompactionIsNotGuessed(t *testing.T) {
 	if at, err := time.Parse(time.RFC3339Nano, a.Args[ArgNotBefore]); err != nil || a.Args[ArgRevision] != "1000" || !at.Equal(checktest.Now.Add(20*time.Minute+LookFor)) {
 		t.Errorf("got %v", a.Args)
 	}
-	if err := (Options{Keep: Duration(time.Second), SettleLimit: 1}).Check(); err == nil {
+	if err := CheckOptions(Options{Keep: Duration(time.Second), SettleLimit: 1}); err == nil {
 		t.Error("one second of history was accepted without --aggressive")
 	}
 	p, err = make3(t, &CompactHistory, Options{Aggressive: true}, nil)
@@ -568,7 +569,7 @@ func TestDatedRevisions(t *testing.T) {
 	turn := func(value, written string) string {
 		return `{"header":{"cluster_id":7,"member_id":1},"kvs":[{"key":"` + b64("compact_rev_key") + `","value":"` + b64(value) + `","mod_revision":` + written + `,"version":12}]}`
 	}
-	ago := func(d time.Duration, rev int64) Sight { return Sight{checktest.Now.Add(-d), rev} }
+	ago := func(d time.Duration, rev int64) edit.Sight { return edit.Sight{checktest.Now.Add(-d), rev} }
 	// The members say that the last compaction ended at 03:01:05, three minutes
 	// ago, and that 900 is the last revision that it removed.
 	long := func(seconds int64) map[string]string {
@@ -587,17 +588,17 @@ func TestDatedRevisions(t *testing.T) {
 	broken[turn1] = turn("next week", "950")
 	for _, tt := range []struct {
 		name   string
-		seen   []Sight
+		seen   []edit.Sight
 		change map[string]string
 		want   string
 	}{
 		{"nothing is known: it waits", nil, map[string]string{turn1: `{"header":{"cluster_id":7,"member_id":1}}`}, "1000"},
-		{"what was seen is too young", []Sight{ago(9*time.Minute, 980)}, nil, "1000"},
-		{"what was seen is old enough", []Sight{ago(30*time.Minute, 940), ago(12*time.Minute, 980), ago(time.Minute, 999)}, nil, "980"},
-		{"what was seen is old: also what came since", []Sight{ago(12*time.Hour, 950)}, nil, "950 1000"},
-		{"what was seen is dropped already", []Sight{ago(12*time.Minute, 800)}, nil, "1000"},
-		{"what was seen is of another history", []Sight{ago(12*time.Minute, 5000)}, nil, "1000"},
-		{"what was seen is from the future", []Sight{ago(-time.Hour, 950)}, nil, "1000"},
+		{"what was seen is too young", []edit.Sight{ago(9*time.Minute, 980)}, nil, "1000"},
+		{"what was seen is old enough", []edit.Sight{ago(30*time.Minute, 940), ago(12*time.Minute, 980), ago(time.Minute, 999)}, nil, "980"},
+		{"what was seen is old: also what came since", []edit.Sight{ago(12*time.Hour, 950)}, nil, "950 1000"},
+		{"what was seen is dropped already", []edit.Sight{ago(12*time.Minute, 800)}, nil, "1000"},
+		{"what was seen is of another history", []edit.Sight{ago(12*time.Minute, 5000)}, nil, "1000"},
+		{"what was seen is from the future", []edit.Sight{ago(-time.Hour, 950)}, nil, "1000"},
 		{"API servers compact", nil, long(180), ""},
 		{"API servers did, an hour ago", nil, long(3600), "950 1000"},
 		{"the last compaction was another's", nil, other, "1000"},
@@ -612,7 +613,7 @@ func TestDatedRevisions(t *testing.T) {
 			for _, s := range p.Steps {
 				got = append(got, s.Action.Args[ArgRevision])
 				at, err := time.Parse(time.RFC3339Nano, s.Action.Args[ArgNotBefore])
-				if wait := at.Sub(checktest.Now); err != nil || (s.Action.Args[ArgRevision] == "1000") != (wait >= time.Duration(DefaultKeep)) || s.Action.Args[ArgRevision] != "1000" && wait > 0 {
+				if wait := at.Sub(checktest.Now); err != nil || (s.Action.Args[ArgRevision] == "1000") != (wait >= time.Duration(edit.DefaultKeep)) || s.Action.Args[ArgRevision] != "1000" && wait > 0 {
 					t.Errorf("revision %s is due in %s, %v", s.Action.Args[ArgRevision], wait, err)
 				}
 			}

@@ -246,19 +246,3 @@ func ids(cs []*checks.Check) []checks.ID {
 	}
 	return out
 }
-
-// A Duration is a time.Duration that JSON writes as people do: "36s".
-type Duration time.Duration
-
-// MarshalText writes "36s".
-func (d Duration) MarshalText() ([]byte, error) { return []byte(time.Duration(d).String()), nil }
-
-// UnmarshalText reads "36s".
-func (d *Duration) UnmarshalText(b []byte) error {
-	v, err := time.ParseDuration(string(b))
-	*d = Duration(v)
-	return err
-}
-
-// String writes "36s".
-func (d Duration) String() string { return time.Duration(d).String() }

@@ -129,7 +129,7 @@ func (r *Recipe) Preview(s *collectors.Snapshot, o Options) (*Plan, error) {
 }
 
 func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview bool) (*Plan, error) {
-	if err := o.Check(); err != nil {
+	if err := CheckOptions(o); err != nil {
 		return nil, err
 	}
 	if err := r.checkInvariants(s, o, ""); err != nil && !preview {

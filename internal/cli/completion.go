@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/config/ownrules"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // mostNames limits the names that completion requests from a cluster.
@@ -45,14 +44,6 @@ func (a *app) completes(root *cobra.Command) {
 		}
 	}
 	switch root.Name() {
-	case "fix", "plan":
-		root.ValidArgsFunction = first(func(*cobra.Command, string) []string {
-			var out []string
-			for _, r := range remediate.Recipes {
-				out = append(out, r.ID)
-			}
-			return out
-		})
 	case "explain":
 		root.ValidArgsFunction = first(func(cmd *cobra.Command, _ string) []string {
 			_ = a.configure(cmd) // without it, those that there are anyway
@@ -72,7 +63,7 @@ func (a *app) completes(root *cobra.Command) {
 		})
 	case "pending":
 		root.ValidArgsFunction = first(a.pendingPods)
-	case "permissions", "checks", "version", "view", "watch": // the other commands take files
+	case "plan", "permissions", "checks", "version", "view", "watch": // the other commands take files
 		root.ValidArgsFunction = cobra.NoFileCompletions
 	}
 }

@@ -1,9 +1,9 @@
 package cli
 
 import (
-	"net/url"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // The flags that suggested commands inherit. None holds a credential: --token is left out on purpose.
@@ -39,9 +38,8 @@ func (a *app) connect(cmd *cobra.Command) {
 		Kube: inherit(fs, inheritedKube, implied), Etcd: inherit(fs, inheritedEtcd, implied),
 		Own: inherit(fs, inheritedOwn, nil), Plugin: a.Name == "kubectl ktriage",
 	}
-	c.Baseline, _ = fs.GetString("baseline") // most commands lack the flag
-	c.Subcommands = map[string][]string{}    // even without flags: a finding may add --etcd-store
-	listFlags(Commands(), c.Subcommands)
+	c.Baseline, _ = fs.GetString("baseline")        // most commands lack the flag
+	c.Subcommands = sync.OnceValue(subcommandFlags) // even without flags: a finding may add --etcd-store
 	a.Connection = c
 }
 
@@ -84,7 +82,7 @@ func inherit(fs *pflag.FlagSet, names []string, implied map[string]string) []com
 			}
 		}
 		if name == "server" || name == "proxy-url" || name == "etcd-endpoints" {
-			values = []string{withoutCredentials(strings.Join(values, ","))}
+			values = []string{command.WithoutCredentials(strings.Join(values, ","))}
 		}
 		if name == "etcd-user" {
 			values[0], _, _ = strings.Cut(values[0], ":") // the rest is the password
@@ -98,34 +96,18 @@ func inherit(fs *pflag.FlagSet, names []string, implied map[string]string) []com
 	return out
 }
 
-// withoutCredentials removes user information and queries from a list of URLs.
-func withoutCredentials(list string) string {
-	if !strings.ContainsAny(list, "@?") {
-		return list
-	}
-	urls := strings.Split(list, ",")
-	for i, s := range urls {
-		u, err := url.Parse(s)
-		if err != nil || u.Host == "" {
-			return "URL" // which part is the credential is unclear
-		}
-		u.User, u.RawQuery = nil, ""
-		urls[i] = u.String()
-	}
-	return strings.Join(urls, ",")
+// subcommandFlags lists the flags of every subcommand.
+func subcommandFlags() map[string][]string {
+	flags := map[string][]string{}
+	listFlags(Commands(), flags)
+	return flags
 }
 
-// listFlags notes the flags of every subcommand, counting recipes as subcommands.
 func listFlags(parent *cobra.Command, into map[string][]string) {
 	for _, cmd := range parent.Commands() {
 		name := strings.TrimPrefix(cmd.CommandPath(), "ktriage ")
 		into[name] = nil
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { into[name] = append(into[name], f.Name) })
-		if name == "fix" || name == "plan" {
-			for _, r := range remediate.Recipes {
-				into[name+" "+r.ID] = into[name]
-			}
-		}
 		listFlags(cmd, into)
 	}
 }

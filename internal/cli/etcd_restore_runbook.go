@@ -6,12 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/advise/restore"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) etcdRestoreRunbook() *cobra.Command {
-	var f sourceFlags
+	var f editFlags
 	var o restore.Options
 	cmd := &cobra.Command{
 		Use:   "restore-runbook SNAPSHOT",
@@ -29,36 +28,23 @@ Exit codes: 0 printed, 4 refused, 64 usage error.`,
 		Example: `  ktriage etcd restore-runbook /backup/etcd.db > runbook.md
   ktriage etcd restore-runbook /backup/etcd.db --members cp-1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			runbook, err := a.runbook(cmd, &f, args, o)
+			if len(args) != 1 {
+				return usererr.Hint(usererr.Usagef("expected one snapshot file, got %d arguments", len(args)), snapshotHint)
+			}
+			runbook, err := a.fixer(cmd, &f).Runbook(cmd.Context(), args[0], o)
 			if err != nil {
-				return err
+				return withExitCode(err)
 			}
 			_, err = io.WriteString(a.Stdout, runbook.Markdown())
 			return err
 		},
 	}
 	fs := cmd.Flags()
-	f.addReach(fs)
-	fs.StringVar(&f.HostRoot, "host-root", "", "`directory` where the node's root is mounted; SNAPSHOT is a path on the node")
+	f.source.addReach(fs)
+	fs.StringVar(&f.source.HostRoot, "host-root", "", "`directory` where the node's root is mounted; SNAPSHOT is a path on the node")
 	fs.StringSliceVar(&o.Members, "members", nil, "restore these `members`, as NAME or NAME=PEER_URL (default: every member, learners included)")
 	fs.BoolVar(&o.SkipIdentity, "skip-identity-check", false, "accept a snapshot that is not shown to belong to this cluster")
 	return cmd
 }
 
-// runbook verifies the snapshot that a command's only argument names.
-func (a *app) runbook(cmd *cobra.Command, f *sourceFlags, args []string, o restore.Options) (*restore.Runbook, error) {
-	if len(args) != 1 {
-		return nil, usererr.Hint(usererr.Usagef("expected one snapshot file, got %d arguments", len(args)),
-			"a running member can provide one, even without quorum: "+a.Name+" fix etcd-snapshot")
-	}
-	s, err := maintain.NewSession(cmd.Context(), a.Env, f.options(), "")
-	if err != nil {
-		return nil, err
-	}
-	defer s.Close()
-	runbook, err := s.Runbook(cmd.Context(), args[0], o)
-	if err != nil && !usererr.IsUsage(err) {
-		err = refused(err)
-	}
-	return runbook, err
-}
+const snapshotHint = "a running member can provide one, even without quorum: ktriage fix etcd-snapshot"

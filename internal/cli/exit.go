@@ -1,17 +1,17 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/fix"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // The exit codes. They are the same for every output format.
@@ -117,29 +117,16 @@ func doctorExit(o run.Outcome, bar int) error {
 	return exitFor(o.Status, bar)
 }
 
-// refused gives a refusal its hint and its exit code.
-func refused(err error) error {
-	if err == nil {
-		return nil
+// withExitCode gives the error of a command that changes a cluster its exit code.
+func withExitCode(err error) error {
+	result := fix.ResultOf(err)
+	switch {
+	case result == sequence.Restored || result == sequence.Stopped:
+		return coded{err, ExitStopped}
+	case err == nil || usererr.IsUsage(err) || errors.As(err, new(fix.SourceError)):
+		return err
+	case errors.Is(err, fix.ErrNothingOnNode):
+		return coded{err, remoteedit.ExitNothing}
 	}
-	code, hint := ExitRefused, ""
-	var h *remediate.Halt
-	var r *remediate.Refusal
-	var d *remediate.Denied
-	if errors.As(err, &r) {
-		hint = r.Hint
-	}
-	if errors.As(err, &d) && d.Finding.Gap != nil {
-		hint = cmp.Or(hint, d.Finding.Gap.Remedy)
-	}
-	if g := new(collectors.Gap); errors.As(err, &g) {
-		hint = cmp.Or(hint, g.Remedy)
-	}
-	if errors.As(err, &h) && (h.Touched || h.Unsure) {
-		code = ExitStopped
-	}
-	if hint != "" {
-		err = usererr.Hint(err, hint)
-	}
-	return coded{err, code}
+	return coded{err, ExitRefused}
 }

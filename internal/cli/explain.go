@@ -56,10 +56,10 @@ func (a *app) explainQuery(query string) error {
 		a.drawPage(screen, all[i], nil)
 		return screen.Print(a.Stdout)
 	}
-	if r, ok := remediate.Find(query); ok {
-		fix, _, err := a.root("fix").Find([]string{"fix"})
+	if _, ok := remediate.Find(query); ok {
+		recipe, _, err := a.root("fix").Find([]string{"fix", query})
 		if err == nil {
-			fmt.Fprint(a.Stdout, a.recipeHelp(fix, r))
+			fmt.Fprint(a.Stdout, a.help(recipe))
 		}
 		return err
 	}

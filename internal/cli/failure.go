@@ -53,7 +53,7 @@ func (a *app) failureBehind(err error) *access.Failure {
 }
 
 func worksOnEtcd(cmd *cobra.Command) bool {
-	return (cmd.HasParent() && cmd.Parent().Name() == "etcd") || (takesRecipe(cmd) && strings.HasPrefix(cmd.Flags().Arg(0), "etcd-"))
+	return (cmd.HasParent() && cmd.Parent().Name() == "etcd") || (isRecipe(cmd) && strings.HasPrefix(cmd.Name(), "etcd-"))
 }
 
 // complain writes an error, and the hint that goes with it, to standard error.

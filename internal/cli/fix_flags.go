@@ -1,33 +1,30 @@
 package cli
 
 import (
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// ofDialogue marks the flags of fix that a recipe does not take.
-const ofDialogue = "ktriage.dev/of-dialogue"
-
 // fixFlags are the flags of fix itself.
 type fixFlags struct {
-	recipeFlags
+	editFlags
+	recipe          edit.RecipeOptions // see addLimits
 	problem, resume string
-	peer            string // the host, on the far end of --ssh
 	again           bool
 	wait            time.Duration
 
 	// These select what the diagnosis sees, as they do for doctor.
-	view     sourceFlags
-	node     nodeFlags
-	deep     bool
-	baseline string
+	view sourceFlags
+	node nodeFlags
+	deep bool
 }
 
 // defaultWait covers the kubelet's and the controllers' usual delays after a repair.
@@ -39,18 +36,17 @@ func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted plan with this `ID`")
 	fs.BoolVar(&f.again, "again", false, "apply a plan even if it has just failed")
 	fs.DurationVar(&f.wait, "wait", defaultWait, "how long to wait for the problem to be gone after its plan")
-	fs.Bool("continue-unverified", false, "go on to the next node after a change that could not be verified")
+	fs.BoolVar(&f.ContinueUnverified, "continue-unverified", false, "go on to the next node after a change that could not be verified")
 	fs.DurationVar(&f.view.Window, "sampling-window", 10*time.Second, "sampling window of each diagnosis, as --window of doctor")
 	fs.BoolVar(&f.view.Logs, "logs", false, "read the control-plane pods' logs; by default, only those that may explain a problem")
 	fs.BoolVar(&f.node.Only, "node", false, "check only this node, without the Kubernetes API")
 	fs.BoolVar(&f.deep, "deep", false, deepUsage)
-	fs.StringVar(&f.baseline, "baseline", "", "compare with this report or capture `FILE`, in place of the last healthy run")
+	fs.StringVar(&f.Baseline, "baseline", "", "compare with this report or capture `FILE`, in place of the last healthy run")
 	f.view.addProbe(fs)
 	f.node.addSSH(fs)
 	fs.VisitAll(func(flag *pflag.Flag) {
-		flag.Annotations = map[string][]string{ofDialogue: {"true"}}
 		if flag.Name != "logs" {
-			flag.Annotations[notASetting] = []string{"true"}
+			flag.Annotations = map[string][]string{notASetting: {"true"}}
 		}
 	})
 	all.AddFlagSet(fs)
@@ -84,17 +80,23 @@ func changedFlag(cmd *cobra.Command, matches func(*pflag.Flag) bool) (name strin
 	return name
 }
 
-func isOfDialogue(flag *pflag.Flag) bool { return flag.Annotations[ofDialogue] != nil }
+// limitFlags are the options of recipes that a problem's plan passes to its steps.
+var limitFlags = []string{"max-stall", "settle", "settle-timeout", edit.SingleMemberFlag, "allow-down", "quota-backend-bytes"}
 
-func isOnlyOfRecipe(flag *pflag.Flag) bool {
-	return isRecipeOption(flag) && !slices.Contains(passedToSteps, flag.Name)
+func (f *fixFlags) addLimits(fs *pflag.FlagSet) {
+	f.recipe = edit.NewRecipe(edit.Defragment).Options
+	addRecipeOptions(fs, &f.recipe, limitFlags...)
 }
 
-func isRecipeOption(flag *pflag.Flag) bool {
-	options := pflag.NewFlagSet("", pflag.ContinueOnError)
-	new(recipeFlags).addOptions(options)
-	return options.Lookup(flag.Name) != nil
+func (f *fixFlags) limits(fs *pflag.FlagSet) fix.Limits {
+	limits := fix.Limits{MaxStall: f.recipe.MaxStall, SettleLimit: f.recipe.SettleLimit, Quota: f.recipe.Quota, AllowDown: f.recipe.AllowDown}
+	if fs.Changed("settle") {
+		limits.Settle = &f.recipe.Settle
+	}
+	return limits
 }
+
+func isOnlyOfRecipe(flag *pflag.Flag) bool { return flag.Annotations[ofRecipe] != nil && flag.Hidden }
 
 // diagnosisOptions returns those of a run of doctor that records nothing.
 func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
@@ -118,11 +120,11 @@ func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
 		Node:       f.node.options(),
 		Checks:     enabled,
 		Deep:       f.deep,
-		Baseline:   f.baseline,
+		Baseline:   f.Baseline,
 		RecallOnly: true,
 		Passes:     func(run.Outcome) bool { return true },
 	}
-	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil {
+	if dir, err := maintain.ObjectJournal(a.Env, f.StateDirectory); err == nil {
 		d.Journal = dir
 	}
 	return d, nil

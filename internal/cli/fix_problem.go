@@ -2,46 +2,44 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/maintain/fixloop"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // isInteractive reports whether a person reads the output and can answer.
-func (a *app) isInteractive() bool { return a.in.StdinTTY && a.StdoutTTY && !a.isStep() }
+func (a *app) isInteractive() bool { return a.in.StdinTTY && a.StdoutTTY }
 
 // fixProblems runs the forms of fix that apply a problem's plan.
 func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	if err := f.checkDialogue(cmd); err != nil {
 		return err
 	}
-	loop, err := a.newLoop(cmd, &f.recipeFlags)
+	f.AllowSingleMember = f.recipe.AllowSmall
+	x := a.fixer(cmd, &f.editFlags)
+	loop, err := a.newLoop(x, f.limits(cmd.Flags()))
 	if err != nil {
 		return err
 	}
-	if loop.Wanted, err = a.selectForPlans(cmd.Context(), f); err != nil {
-		return err
+	if loop.Wanted, err = selectForPlans(cmd.Context(), x, f); err != nil {
+		return withExitCode(err)
 	}
 	if loop.View, err = a.diagnosisOptions(f); err != nil {
 		return err
 	}
 	loop.Again = f.again
 	loop.Wait = f.wait
-	loop.ContinueUnverified, _ = cmd.Flags().GetBool("continue-unverified")
 	var verdict outcome.Verdict
 	switch {
 	case f.problem != "":
@@ -53,40 +51,40 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	}
 	switch {
 	case err != nil:
-		return edited(err)
+		return withExitCode(err)
 	case verdict == outcome.NotFixed:
 		return exitCode(ExitStopped)
 	case verdict == outcome.CannotTell:
 		return exitCode(ExitUnknown)
-	case loop.HasCriticalProblem() && !f.dryRun:
+	case loop.HasCriticalProblem() && !f.DryRun:
 		return exitCode(ExitCritical)
 	}
 	return nil
 }
 
 // selectForPlans returns the cluster that the diagnosis must show, if the kubeconfig has not settled that.
-func (a *app) selectForPlans(ctx context.Context, f *fixFlags) (clusterid.Identity, error) {
+func selectForPlans(ctx context.Context, x *fix.Fixer, f *fixFlags) (clusterid.Identity, error) {
 	if ofPlan, err := clusterid.Parse(report.ParsePlanID(f.problem).Cluster); err == nil {
-		if !a.wanted.IsZero() && !a.wanted.Is(ofPlan) {
+		if !x.Wanted.IsZero() && !x.Wanted.Is(ofPlan) {
 			return ofPlan, usererr.Usagef("--problem and --%s name different clusters", command.ClusterIDFlag)
 		}
-		a.wanted = ofPlan
+		x.Wanted = ofPlan
 	}
 	if f.node.Only {
-		return a.wanted, nil
+		return x.Wanted, nil
 	}
-	isKnown, err := a.selectCluster(ctx, &f.source.Kube)
+	isKnown, err := x.SelectCluster(ctx)
 	if isKnown {
 		return clusterid.Identity{}, err
 	}
-	return a.wanted, err
+	return x.Wanted, err
 }
 
-func (a *app) newLoop(cmd *cobra.Command, f *recipeFlags) (*fixloop.Loop, error) {
-	if !f.source.Kube.Rereadable() {
+func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*fixloop.Loop, error) {
+	if !x.Source.Kube.Rereadable() {
 		return nil, usererr.Usagef("a plan reads the kubeconfig for each step, so it must be a file and not a pipe")
 	}
-	store, err := a.planStore(f)
+	store, err := x.PlanStore()
 	if err != nil {
 		return nil, err
 	}
@@ -95,19 +93,29 @@ func (a *app) newLoop(cmd *cobra.Command, f *recipeFlags) (*fixloop.Loop, error)
 		Connection:  a.Connection,
 		Screen:      a.screen,
 		Diagnose:    a.diagnoseForPlan(),
-		Engine:      a.engine(cmd, f),
+		Engine:      x.Engine(limits, a.configuredSource()),
 		Store:       store,
-		Cluster:     func() sequence.Cluster { return a.selectedCluster(&f.source.Kube) },
-		Unlock:      a.sharedGate().Unlock,
-		Interactive: a.isInteractive() && !f.yes,
-		Yes:         f.yes,
-		DryRun:      f.dryRun,
+		Cluster:     x.SelectedCluster,
+		Unlock:      x.Gate.Unlock,
+		Interactive: a.isInteractive() && !x.Yes,
+		Yes:         x.Yes,
+		DryRun:      x.DryRun,
+
+		ContinueUnverified: x.ContinueUnverified,
 	}, nil
 }
 
-func (a *app) planStore(f *recipeFlags) (sequence.Store, error) {
-	dir, err := a.StateDir(f.stateDir)
-	return sequence.StoreIn(dir), err
+// configuredSource returns the source that the configuration file and the environment select.
+func (a *app) configuredSource() run.Options {
+	var f editFlags
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+	f.addReach(fs)
+	fs.VisitAll(func(flag *pflag.Flag) {
+		if slices.Contains(config.Flags(), flag.Name) {
+			_, _ = a.Config.Apply(flag.Name, flag.Value.Set) // loading the configuration has checked the values
+		}
+	})
+	return f.source.options()
 }
 
 // diagnoseForPlan returns a function whose first run explains a cluster that cannot be used. Later runs write no notes.
@@ -130,82 +138,4 @@ func (a *app) diagnoseForPlan() func(context.Context, run.DoctorOptions) (*repor
 		a.Access.Dismiss() // an outage during the plan is for the verdict to report
 		return result.Report, nil
 	}
-}
-
-// selectedCluster returns what the flags select now.
-func (a *app) selectedCluster(kube *run.Kubeconfig) sequence.Cluster {
-	c := sequence.Cluster{Context: kube.Overrides.CurrentContext}
-	if raw, err := kube.ToRawKubeConfigLoader().RawConfig(); err == nil && c.Context == "" {
-		c.Context = raw.CurrentContext
-	}
-	if conf, err := kube.ToRESTConfig(); err == nil {
-		c.Server = redact.Text(withoutCredentials(conf.Host))
-	}
-	for _, flag := range slices.Concat(a.Connection.Etcd, a.Connection.Own) {
-		if flag.Name == "etcd-endpoints" || flag.Name == "etcd-store" || flag.Name == "host-root" {
-			c.Flags += " --" + flag.Name + "=" + flag.Value
-		}
-	}
-	return c
-}
-
-// findPlan returns the plan that the arguments of fix undo name, or nil if they name none.
-func (a *app) findPlan(f *editFlags, args []string) (*sequence.Record, error) {
-	store, err := a.planStore(&f.recipeFlags)
-	if len(args) != 1 || f.peer != "" || a.isStep() || err != nil {
-		return nil, nil
-	}
-	record, err := store.Find(args[0])
-	if errors.Is(err, fs.ErrPermission) { // the ID may be that of an edit
-		return nil, nil
-	}
-	return record, err
-}
-
-func (a *app) undoPlan(cmd *cobra.Command, f *editFlags, record *sequence.Record, keep bool) error {
-	if err := f.checkNodes(cmd); err != nil {
-		return err
-	}
-	loop, err := a.newLoop(cmd, &f.recipeFlags)
-	if err != nil {
-		return err
-	}
-	if _, err := a.selectCluster(cmd.Context(), &f.source.Kube); err != nil {
-		return err
-	}
-	loop.ContinueUnverified = f.continueUnverified
-	if keep {
-		return edited(loop.Keep(cmd.Context(), record))
-	}
-	return edited(loop.Undo(cmd.Context(), record))
-}
-
-// listPlans adds the plans that were applied from this machine to the list of edits.
-func (a *app) listPlans(f *editFlags) error {
-	store, err := a.planStore(&f.recipeFlags)
-	if f.peer != "" || err != nil {
-		return nil
-	}
-	records, err := store.Records()
-	if err != nil {
-		a.Note("%v", err)
-	}
-	if len(records) == 0 {
-		return nil
-	}
-	table := layout.Table{Title: "Plan", Headings: []string{"time", "state", "problem"}, Prose: true}
-	for _, r := range records {
-		state := string(r.Stage)
-		switch {
-		case store.IsRunning(r.ID):
-			state = "running"
-		case r.Stage == sequence.Applying || r.Stage == sequence.Undoing:
-			state = "unfinished"
-		}
-		table.Add(r.ID, r.Created.Format(time.RFC3339), state, r.Problem.Headline)
-	}
-	s := a.screen()
-	s.Raw("")
-	s.Table(table)
-	return s.Print(a.Stdout)
 }

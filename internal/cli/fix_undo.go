@@ -1,28 +1,18 @@
 package cli
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"io/fs"
-	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
-	"github.com/ktriage/ktriage/internal/report/view/part"
-	"github.com/ktriage/ktriage/internal/ui/layout"
-	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 func (a *app) fixUndo() *cobra.Command {
-	var f editFlags
-	var list, keep bool
-	var scope string
+	f := new(editFlags)
 	cmd := &cobra.Command{
 		Use:   "undo [ID]",
 		Short: "Undo an edit or a plan, or end an unfinished one",
@@ -37,140 +27,34 @@ its edits, the last one first.
   ktriage fix undo --ssh=cp-1
   ktriage fix undo 3fa9c1 --keep`,
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 || list && (keep || len(args) > 0) {
-				return usererr.Usagef("expected at most one ID, or --list alone")
-			}
-			plan, err := a.findPlan(&f, args)
-			if err != nil {
-				return edited(err)
-			}
-			if plan != nil {
-				return a.undoPlan(cmd, &f, plan, keep)
-			}
-			remote := remoteedit.Command{Args: args}
-			if scope != "" {
-				remote.Args = append(slices.Clone(args), "--"+sequence.ScopeFlag+"="+scope)
-			}
-			return a.onNodes(cmd, &f, remote, func(ctx context.Context) error {
-				all := inScope(a.journaled(&f), sequence.Scope(scope))
-				if list {
-					return errors.Join(a.listEdits(all), a.listPlans(&f))
-				}
-				e, err := chooseEdit(all, args)
-				if err != nil {
-					return err
-				}
-				r := a.runner(&f, e.dir)
-				r.ObeysHold = sequence.Scope(scope) == sequence.Unfinished
-				if sequence.Scope(scope) == sequence.InEffect && !e.Stage.InEffect() {
-					fmt.Fprintf(a.Stdout, "edit %s is already %s\n", e.ID, e.Stage)
-					if f.nearEnd != nil {
-						f.nearEnd.Verified()
-					}
-					return nil
-				}
-				if keep {
-					return r.Keep(e.Entry)
-				}
-				t, err := a.openEdit(ctx, &f, e.Entry)
-				if err != nil {
-					return err
-				}
-				r.Gate = a.api // an object's cluster is not this node's
-				return r.Undo(ctx, e.Entry, t)
-			})
-		},
 	}
 	f.addReach(cmd.Flags())
 	f.addTransaction(cmd.Flags())
 	f.addNodes(cmd.Flags())
-	cmd.Flags().BoolVar(&list, "list", false, "list the edits")
-	cmd.Flags().BoolVar(&keep, "keep", false, "end an unfinished edit, and leave the file or object as it is")
-	cmd.Flags().StringVar(&scope, sequence.ScopeFlag, "", "for a plan: undo the edit only if it is in this `scope`")
-	_ = cmd.Flags().MarkHidden(sequence.ScopeFlag)
-	return cmd
+	return a.withRun(cmd, f, func(action edit.Action) error { return a.undo(cmd, f, action.(*edit.Undo)) })
 }
 
-// inScope leaves out the edits that a plan's undo must not find. It keeps those that are undone, so that the plan can tell
-// them from an edit that is missing.
-func inScope(all []journaledEdit, scope sequence.Scope) []journaledEdit {
-	return slices.DeleteFunc(all, func(e journaledEdit) bool { return scope == sequence.Unfinished && !e.Stage.Unfinished() })
-}
-
-type journaledEdit struct {
-	*journal.Entry
-	dir journal.Dir
-}
-
-// journaled returns the edits of this node's files and of this user's objects, newest first.
-func (a *app) journaled(f *editFlags) (all []journaledEdit) {
-	dirs := []journal.Dir{maintain.FileJournal(f.source.HostRoot)}
-	if dir, err := maintain.ObjectJournal(a.Env, f.stateDir); err == nil && f.peer == "" {
-		dirs = append(dirs, dir)
-	}
-	for _, dir := range dirs {
-		entries, err := dir.Entries()
-		if errors.Is(err, fs.ErrPermission) {
-			a.Note("the edits in %s are left out: only root may read them", dir)
-		} else if err != nil {
-			a.Note("%v", err)
-		}
-		for _, e := range entries {
-			all = append(all, journaledEdit{e, dir})
+// undo takes back a plan if one has the ID, and otherwise an edit.
+func (a *app) undo(cmd *cobra.Command, f *editFlags, undo *edit.Undo) error {
+	x := a.fixer(cmd, f)
+	var record *sequence.Record
+	if store, err := x.PlanStore(); err == nil && f.Peer == "" {
+		if record, err = store.Find(undo.ID); err != nil && !errors.Is(err, fs.ErrPermission) { // the ID may be that of an edit
+			return err
 		}
 	}
-	slices.SortStableFunc(all, func(x, y journaledEdit) int { return y.Created.Compare(x.Created) })
-	return all
-}
-
-var errNoEdit = errors.New("there is no edit")
-
-func chooseEdit(all []journaledEdit, id []string) (journaledEdit, error) {
-	const hint = "ktriage fix undo --list shows the edits; those of a file are on its node, so add --ssh=HOST or run as root there"
-	if len(id) > 0 {
-		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return e.ID == id[0] }); i >= 0 {
-			return all[i], nil
-		}
-		return journaledEdit{}, usererr.Hint(fmt.Errorf("%w %q", errNoEdit, id[0]), hint)
+	if record == nil {
+		return x.Apply(cmd.Context(), undo, f.hosts)
 	}
-	for _, wanted := range []func(journal.Stage) bool{journal.Stage.Unfinished, journal.Stage.InEffect} {
-		if i := slices.IndexFunc(all, func(e journaledEdit) bool { return wanted(e.Stage) }); i >= 0 {
-			return all[i], nil
-		}
+	loop, err := a.newLoop(x, fix.Limits{})
+	if err != nil {
+		return err
 	}
-	return journaledEdit{}, usererr.Hint(fmt.Errorf("%w to undo", errNoEdit), hint)
-}
-
-func (a *app) listEdits(all []journaledEdit) error {
-	table := layout.Table{Title: "Edit", Headings: []string{"time", "state", "file or object"}, Prose: true}
-	var unfinished, running, inEffect int
-	for _, e := range all {
-		state := string(e.Stage)
-		switch {
-		case e.Running:
-			state = "running"
-			running++
-		case e.Stage.Unfinished():
-			state = "unfinished"
-			unfinished++
-		case e.Stage.InEffect():
-			inEffect++
-		}
-		table.Add(e.ID, e.Created.Format(time.RFC3339), state, e.Target)
+	if _, err := x.SelectCluster(cmd.Context()); err != nil {
+		return err
 	}
-	s := a.screen()
-	switch {
-	case unfinished > 0:
-		s.Headline(layout.Warning, "WARNING", part.Counted(unfinished, "edit is", "edits are")+" unfinished")
-	case running > 0:
-		s.Headline(layout.Strong, "EDITS", part.Counted(running, "edit is", "edits are")+" still running")
-	case len(all) == 0:
-		s.Headline(layout.Strong, "EDITS", "No edits were found on this machine")
-	default:
-		s.Headline(layout.Strong, "EDITS", part.Counted(inEffect, "edit is", "edits are")+fmt.Sprintf(" in effect, of %d recorded", len(all)))
+	if undo.Keep {
+		return loop.Keep(cmd.Context(), record)
 	}
-	s.Gap()
-	s.Table(table)
-	return s.Print(a.Stdout) // in whole lines, for --ssh
+	return loop.Undo(cmd.Context(), record)
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/kube/distro"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // budgetValue is the flag --budget: requests=200,bytes=50Mi,seconds=20.
@@ -146,20 +145,6 @@ func (v distributionValue) Set(s string) error {
 	*v.name = s
 	return nil
 }
-
-// durationValue is a flag of type remediate.Duration.
-type durationValue struct{ d *remediate.Duration }
-
-func (t durationValue) String() string {
-	if t.d == nil || *t.d == 0 {
-		return ""
-	}
-	return t.d.String()
-}
-
-func (t durationValue) Set(s string) error { return t.d.UnmarshalText([]byte(s)) }
-
-func (durationValue) Type() string { return "duration" }
 
 type refusing struct{}
 

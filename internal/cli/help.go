@@ -7,8 +7,9 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/report/view/explainview"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -37,29 +38,30 @@ func (a *app) addHelp(root *cobra.Command) {
 			if len(rest) > 0 && onlyGroups(cmd) {
 				return stranger(cmd, rest[0])
 			}
-			fmt.Fprint(root.OutOrStdout(), a.help(cmd, rest))
+			fmt.Fprint(root.OutOrStdout(), a.help(cmd))
 			return nil
 		},
 	})
 }
 
-func (a *app) help(cmd *cobra.Command, args []string) string {
-	if takesRecipe(cmd) && len(args) > 0 {
-		if r, ok := remediate.Find(args[0]); ok {
-			return a.recipeHelp(cmd, r)
-		}
-	}
+func (a *app) help(cmd *cobra.Command) string {
 	var b strings.Builder
-	lead, details, _ := strings.Cut(strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short+".")), "\n\n")
+	prose := cmp.Or(cmd.Long, cmd.Short+".")
+	if isRecipe(cmd) { // its text is wrapped for the reference
+		var page layout.Screen
+		explainview.Markdown(&page, prose)
+		prose = page.String()
+	}
+	lead, details, _ := strings.Cut(strings.TrimSpace(prose), "\n\n")
 	writeProse(&b, lead)
 	writeUsualFlags(&b, cmd)
 	if details != "" {
 		writeProse(&b, "\n"+details)
 	}
 	usage := cmd.UseLine()
-	if takesRecipe(cmd) && cmd.HasAvailableSubCommands() {
+	if cmd.Name() == "fix" {
 		usage += "\n  " + cmd.CommandPath() + " [command]"
-	} else if cmd.HasAvailableSubCommands() {
+	} else if cmd.HasAvailableSubCommands() && !takesRecipe(cmd) {
 		usage = cmd.CommandPath() + " [command]"
 	}
 	helpSection(&b, "Usage", "  "+usage)
@@ -72,7 +74,10 @@ func (a *app) help(cmd *cobra.Command, args []string) string {
 		helpSection(&b, "Recipes (see "+cmd.CommandPath()+" RECIPE --help)", rows...)
 	}
 	helpSection(&b, "Examples", cmd.Example)
-	a.writeFlags(&b, cmd, func(*pflag.Flag) bool { return true })
+	if isRecipe(cmd) {
+		helpSection(&b, "Suggested by", suggestingChecks(cmd.Name())...)
+	}
+	a.writeFlags(&b, cmd)
 	return b.String()
 }
 
@@ -94,7 +99,7 @@ func helpSection(b *strings.Builder, title string, rows ...string) {
 
 func writeCommands(b *strings.Builder, parent *cobra.Command) {
 	left := slices.DeleteFunc(slices.Clone(parent.Commands()), func(c *cobra.Command) bool {
-		return !c.IsAvailableCommand()
+		return !c.IsAvailableCommand() || isRecipe(c)
 	})
 	width := 13
 	for _, c := range left {

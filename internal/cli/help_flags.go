@@ -43,11 +43,11 @@ func connectionFlags() *pflag.FlagSet {
 }
 
 // writeFlags writes a command's flags by group. The rarer connection flags are only named.
-func (a *app) writeFlags(b *strings.Builder, cmd *cobra.Command, show func(*pflag.Flag) bool) {
+func (a *app) writeFlags(b *strings.Builder, cmd *cobra.Command) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cmd.Flags().AddFlagSet(cmd.InheritedFlags())
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden && f.Name != "help" && show(f) {
+		if !f.Hidden && f.Name != "help" {
 			fs.AddFlag(f)
 		}
 	})

@@ -36,5 +36,5 @@ func (a *app) printHelp(cmd *cobra.Command, _ []string) {
 		fmt.Fprint(cmd.OutOrStdout(), a.Rename(doctorSummary))
 		return
 	}
-	fmt.Fprint(cmd.OutOrStdout(), a.help(cmd, cmd.Flags().Args()))
+	fmt.Fprint(cmd.OutOrStdout(), a.help(cmd))
 }

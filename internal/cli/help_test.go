@@ -9,13 +9,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/ui/term"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 func TestHelpIsCompleteAndFitsTheTerminal(t *testing.T) {
 	a := newApp(Invocation{Args: []string{"ktriage"}})
-	page := func(cmd *cobra.Command, args ...string) string {
-		text := a.help(cmd, args)
+	page := func(cmd *cobra.Command) string {
+		text := a.help(cmd)
 		if !strings.Contains(text, "\nExamples:\n") {
 			t.Errorf("%s has no example", cmd.CommandPath())
 		}
@@ -45,14 +44,6 @@ func TestHelpIsCompleteAndFitsTheTerminal(t *testing.T) {
 		}
 	}
 	visit(a.root(""))
-	for _, r := range remediate.Recipes {
-		text := page(a.fix(), r.ID)
-		for name := range strings.SplitSeq(recipeUsage[r.ID].flags, " ") {
-			if !strings.Contains(text, "  --"+name+" ") && !strings.Contains(text, "  --"+name+"\n") {
-				t.Errorf("%s: help lacks --%s", r.ID, name)
-			}
-		}
-	}
 }
 
 func TestShortHelpFitsOneScreen(t *testing.T) {

@@ -1,5 +1,5 @@
 // Package cli is the command line: flags, help and exit codes, one file per command.
-// The work is done by internal/run and internal/maintain.
+// The work is done by internal/run and internal/fix.
 package cli
 
 import (
@@ -20,9 +20,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/maintain/gate"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -39,6 +39,7 @@ type Invocation struct {
 	Getenv         func(string) string
 	Now            func() time.Time
 	Reword         func(*checks.Finding) // see run.Env; may be nil
+	OnReport       func(*report.Report)  // likewise
 
 	ownsProcess bool // and so handles its signals
 	isNested    bool // it is one of several contexts
@@ -103,18 +104,15 @@ type app struct {
 	setBy map[string]string // by flag name: the flag, variable or line that set it
 
 	failure *access.Failure // see lacksAccess
-	step    sequence.Call   // set if the command runs as a step of a plan
 
-	// See fix_cluster.go.
-	wanted clusterid.Identity
-	gate   *gate.Gate
-	api    *gate.API
+	wanted clusterid.Identity // of --cluster-id
+	gate   *gate.Gate         // see sharedGate
 
 	unregisterPatterns func()
 }
 
 func newApp(in Invocation) *app {
-	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Reword: in.Reword, Console: console.Console{
+	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Reword: in.Reword, OnReport: in.OnReport, Console: console.Console{
 		Stdin: in.Stdin, Stdout: in.Stdout, Stderr: in.Stderr, StdoutTTY: in.StdoutTTY, StderrTTY: in.StderrTTY,
 		Getenv: in.Getenv, Now: in.Now, Name: programName(in.Args[0]),
 	}}}

@@ -1,22 +1,22 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/render"
-	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 func (a *app) plan() *cobra.Command {
-	var f recipeFlags
-	var out string
 	cmd := &cobra.Command{
 		Use:   "plan RECIPE",
 		Short: "Show the steps of a remediation and save them for review",
@@ -29,52 +29,58 @@ a change of members, leader or alarms, or after an hour.
 Exit codes: 0 planned or nothing to do, 4 refused, 64 usage error.`,
 		Example: `  ktriage plan etcd-defrag -o plan.json && ktriage apply plan.json
   ktriage plan etcd-defrag --rule 'fragmentation > 0.3' --members cp-2`,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			r, err := recipe(args)
-			if err != nil {
-				return err
-			}
-			if slices.Contains(render.Formats(), out) {
-				a.Note("-o %s names a file here, not a format; -o - prints the plan as JSON", out)
-			}
-			if len(f.source.From) > 0 {
-				if out != "" {
-					return usererr.Usagef("a preview from a capture cannot be saved with -o")
-				}
-				return a.preview(cmd.Context(), &f, r)
-			}
-			s, p, err := a.planRecipe(cmd, &f, r)
-			if err != nil {
-				return err
-			}
-			defer s.Close()
-			if out == "-" {
-				b, err := maintain.PlanJSON(p)
-				if err != nil {
-					return err
-				}
-				_, err = a.Stdout.Write(b)
-				return err
-			}
-			a.showPlan(a.Connection, p, f.verbose)
-			if out == "" || f.dryRun {
-				return nil
-			}
-			if err := maintain.SavePlan(out, p); err != nil {
-				return fmt.Errorf("write plan: %w", err)
-			}
-			a.Note("wrote %s; apply it with: %s", out, a.Connection.Command("ktriage apply "+command.Quote(out)))
-			return nil
-		},
+		RunE: func(_ *cobra.Command, args []string) error { return noSuchRecipe(args) },
 	}
-	f.addReach(cmd.Flags())
-	f.addVerbose(cmd.Flags())
-	f.addOptions(cmd.Flags())
-	f.addPreview(cmd.Flags())
-	cmd.Flags().StringVarP(&out, "output", "o", "", "also write the plan to `FILE`, as JSON; - writes that to standard output and nothing else")
+	var unused editFlags // these flags may precede the recipe's name
+	unused.addReach(cmd.Flags())
+	unused.addVerbose(cmd.Flags())
+	unused.addPreview(cmd.Flags())
+	addRecipeOptions(cmd.Flags(), new(edit.RecipeOptions))
+	addPlanOutput(cmd.Flags())
+	addRecipes(cmd, a.planRecipe)
 	return cmd
 }
 
-func (a *app) showPlan(conn command.Connection, p *remediate.Plan, verbose bool) {
-	fmt.Fprint(a.Stdout, planview.Text(a.screen(), conn, p, verbose))
+func addPlanOutput(fs *pflag.FlagSet) *string {
+	return fs.StringP("output", "o", "", "also write the plan to `FILE`, as JSON; - writes that to standard output and nothing else")
+}
+
+// planRecipe completes the subcommand of plan for a recipe.
+func (a *app) planRecipe(cmd *cobra.Command, f *editFlags) *cobra.Command {
+	out := addPlanOutput(cmd.Flags())
+	return a.withRun(cmd, f, func(action edit.Action) error {
+		if slices.Contains(render.Formats(), *out) {
+			a.Note("-o %s names a file here, not a format; -o - prints the plan as JSON", *out)
+		}
+		return a.offeringExec(cmd, f, func(x *fix.Fixer) error { return writePlan(cmd.Context(), x, action.(*edit.Recipe), *out) })
+	})
+}
+
+func writePlan(ctx context.Context, x *fix.Fixer, recipe *edit.Recipe, out string) error {
+	if len(x.Source.From) > 0 {
+		if out != "" {
+			return usererr.Usagef("a preview from a capture cannot be saved with -o")
+		}
+		return x.PreviewRecipe(ctx, recipe)
+	}
+	s, p, err := x.PlanRecipe(ctx, recipe)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if out == "-" {
+		b, err := maintain.PlanJSON(p)
+		if err == nil {
+			_, err = x.Stdout.Write(b)
+		}
+		return err
+	}
+	if err := x.ShowPlan(p); err != nil || out == "" || x.DryRun {
+		return err
+	}
+	if err := maintain.SavePlan(out, p); err != nil {
+		return fmt.Errorf("write plan: %w", err)
+	}
+	x.Note("wrote %s; apply it with: %s", out, x.Connection.Command("ktriage apply "+command.Quote(out)))
+	return nil
 }

@@ -197,7 +197,10 @@ func (v sshValue) Set(s string) error {
 func (f *nodeFlags) options() run.NodeOptions {
 	n := f.NodeOptions
 	n.Never = !n.Only && f.flags.Changed("node")
-	selectors := []string{"kubeconfig", "context", "cluster", "server", "user", "token"}
-	n.ClusterNamed = slices.ContainsFunc(selectors, f.flags.Changed)
+	n.ClusterNamed = namesCluster(f.flags)
 	return n
+}
+
+func namesCluster(fs *pflag.FlagSet) bool {
+	return slices.ContainsFunc([]string{"kubeconfig", "context", "cluster", "server", "user", "token"}, fs.Changed)
 }

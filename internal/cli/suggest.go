@@ -37,8 +37,8 @@ var flagSynonyms = map[string]string{
 	"yaml": "output yaml", "no-color": "color never", "check": "only", "component": "only", "filter": "only",
 }
 
-// onlyGroups reports whether a command's first argument must be a subcommand. That of fix may be a recipe.
-func onlyGroups(cmd *cobra.Command) bool { return cmd.HasSubCommands() && cmd.Name() != "fix" }
+// onlyGroups reports whether a command's first argument must be a subcommand. fix and plan have their own error for a mistyped recipe.
+func onlyGroups(cmd *cobra.Command) bool { return cmd.HasSubCommands() && !takesRecipe(cmd) }
 
 // stranger reports an unknown subcommand.
 func stranger(cmd *cobra.Command, name string) error {

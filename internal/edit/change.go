@@ -59,17 +59,3 @@ func (c Change) Apply(doc any) (any, error) {
 	}
 	return nil, fmt.Errorf("--%s does not apply here", c.Op)
 }
-
-// An Undo ends an unfinished edit.
-type Undo struct {
-	ID   string
-	Keep bool // leave the target as it is
-}
-
-// Args returns the arguments of the command.
-func (u *Undo) Args() []string {
-	if u.Keep {
-		return []string{"fix", "undo", u.ID, "--keep"}
-	}
-	return []string{"fix", "undo", u.ID}
-}

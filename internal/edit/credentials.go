@@ -7,8 +7,29 @@ const Credentials Kind = "credentials"
 // its edit.
 const Renew Op = "renew"
 
-// KubeletCertificate is the subcommand of ktriage fix that has the cluster sign a kubelet's expired certificate again.
-const KubeletCertificate Kind = "kubelet-certificate"
+// The subcommands of ktriage fix that make a [KubeletRenewal] and an [AdminRenewal].
+const (
+	KubeletCertificate = "kubelet-certificate"
+	AdminCertificate   = "admin-certificate"
+)
+
+// A KubeletRenewal has the cluster sign a kubelet's expired certificate again.
+type KubeletRenewal struct {
+	// OnlyRequests is set on the far end of --ssh, which prints the node's certificate request.
+	OnlyRequests bool
+}
+
+// Args returns the arguments of the command.
+func (*KubeletRenewal) Args() []string { return []string{"fix", KubeletCertificate} }
+
+// An AdminRenewal renews the operator's copy of admin.conf with the CA of a node. It changes nothing on that node.
+type AdminRenewal struct {
+	// ToSign is set on the far end of --ssh, which prints the successor of this certificate.
+	ToSign []byte
+}
+
+// Args returns the arguments of the command.
+func (*AdminRenewal) Args() []string { return []string{"fix", AdminCertificate} }
 
 // InstallCertificate gives the kubelet the client certificate Name, as PEM in base64. It is the only change of its edit.
 const InstallCertificate Op = "install"

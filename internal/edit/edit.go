@@ -1,5 +1,6 @@
-// Package edit describes the changes that ktriage fix makes to files and API objects. A remedy holds one as its
-// action, and the command line is its printed form.
+// Package edit describes the changes that ktriage fix makes, as values. Each is an [Action]. A remedy holds one, a plan
+// carries it to the code that applies it, and a command line is its printed form. [AddFlags] reads that form back, for the
+// command line itself and for stored plans.
 package edit
 
 import "strings"
@@ -40,7 +41,7 @@ func (f *File) explicitArgs() []string {
 		args = append(args, f.Name)
 	}
 	if args = appendChanges(args, f.Changes); f.SingleMember {
-		args = append(args, "--allow-single-member")
+		args = append(args, "--"+SingleMemberFlag)
 	}
 	return args
 }

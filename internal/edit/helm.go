@@ -1,5 +1,7 @@
 package edit
 
+import "strconv"
+
 // HelmHistoryCommand is the subcommand of ktriage fix that prunes a [HelmHistory].
 const HelmHistoryCommand = "helm-history"
 
@@ -12,6 +14,8 @@ type HelmHistory struct {
 	Namespace, Release string
 	// InConfigMaps is for HELM_DRIVER=configmap. By default, Helm stores Secrets.
 	InConfigMaps bool
+	// Kept is how many of the newest revisions each release keeps. Zero stands for [KeptRevisions].
+	Kept int
 }
 
 // Args returns the arguments of the command.
@@ -23,8 +27,8 @@ func (h *HelmHistory) Args() []string {
 	if h.InConfigMaps {
 		args = append(args, "--configmaps")
 	}
-	if h.Namespace == "" {
-		return append(args, "--all-namespaces")
+	if h.Kept != 0 {
+		args = append(args, "--history-max", strconv.Itoa(h.Kept))
 	}
-	return append(args, "-n", h.Namespace)
+	return append(args, namespaceArgs(h.Namespace)...)
 }

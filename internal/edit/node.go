@@ -15,9 +15,6 @@ const Unit Kind = "unit"
 // MemberReplacement is the recipe that rebuilds the etcd member of a node. Like an edit, it reaches that node with --ssh.
 const MemberReplacement Kind = "etcd-member-replace"
 
-// AdminCertificate renews the operator's copy of admin.conf with the CA of a node. It changes nothing on that node.
-const AdminCertificate Kind = "admin-certificate"
-
 // The changes of a [Unit].
 const (
 	Stop           Op = "stop"

@@ -36,8 +36,18 @@ func (p *Pruning) Args() []string {
 	if p.CronJob != "" {
 		args = append(args, "--cronjob", p.CronJob)
 	}
-	if p.Namespace == "" {
-		return append(args, "--all-namespaces")
+	return append(args, namespaceArgs(p.Namespace)...)
+}
+
+// CurrentNamespace stands for the namespace of the kubeconfig's context, where an empty one stands for all.
+const CurrentNamespace = "."
+
+func namespaceArgs(namespace string) []string {
+	switch namespace {
+	case "":
+		return []string{"--all-namespaces"}
+	case CurrentNamespace:
+		return nil
 	}
-	return append(args, "-n", p.Namespace)
+	return []string{"-n", namespace}
 }

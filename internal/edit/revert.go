@@ -50,6 +50,12 @@ func IsRevertCommand(args []string) bool { return len(args) > 1 && args[1] == re
 
 const revertCommand = "revert"
 
+// A TakeBack makes the revert with an ID, which a new diagnosis has to find. Without an ID, it lists the reverts.
+type TakeBack struct{ ID string }
+
+// Args returns the arguments of the command.
+func (t *TakeBack) Args() []string { return []string{"fix", revertCommand, t.ID} }
+
 // Changes to a manifest or the kubelet's configuration that only a revert makes.
 const (
 	Restore Op = "restore" // Name=Value, as Set; Name may begin with OwnContainer

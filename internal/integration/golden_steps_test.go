@@ -25,7 +25,11 @@ func TestGoldenSteps(t *testing.T) {
 	testGoldenFiles(t, goldenStepsDir, everyCapture(t), func(t *testing.T, name string) string {
 		var r report.Report
 		judgeRecording(t, captureFile(name), &r)
-		steps := stepsText(r) + plansText(r)
+		run, err := replayed(captureFile(name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps := stepsText(r) + run.plans
 		printed := revertCommand.FindAllString(steps, -1)
 		hasChange := slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return f.Change != nil })
 		if len(printed) == 0 && !hasChange {

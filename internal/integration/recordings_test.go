@@ -132,6 +132,7 @@ type replay struct {
 	exit   int
 	// decoded returns the report, which all tests share and none may change.
 	decoded func() (report.Report, error)
+	plans   string // see plansText
 }
 
 // replays holds one replay per file, which all tests share.
@@ -161,10 +162,12 @@ func judged(file string, into any) error {
 func replayed(file string) (replay, error) {
 	once, _ := replays.LoadOrStore(file, sync.OnceValues(func() (replay, error) {
 		var out, errs bytes.Buffer
+		var plans string
 		exit := cli.Main(cli.Invocation{
-			Args:   []string{"ktriage", "doctor", "--from", file, "-o", "json"},
-			Stdin:  strings.NewReader(""),
-			Stdout: &out, Stderr: &errs,
+			OnReport: func(r *report.Report) { plans = plansText(*r) },
+			Args:     []string{"ktriage", "doctor", "--from", file, "-o", "json"},
+			Stdin:    strings.NewReader(""),
+			Stdout:   &out, Stderr: &errs,
 			Getenv: func(string) string { return "" },
 			Now:    time.Now,
 		})
@@ -182,7 +185,7 @@ func replayed(file string) (replay, error) {
 			err = json.Unmarshal(out.Bytes(), &r)
 			return r, err
 		})
-		return replay{out.Bytes(), exit, decoded}, nil
+		return replay{out.Bytes(), exit, decoded, plans}, nil
 	}))
 	return once.(func() (replay, error))()
 }

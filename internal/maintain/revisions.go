@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // What is kept of the revisions that were seen: as many as a run an hour makes
@@ -24,10 +24,10 @@ func sightsFile(dir, cluster string) string { return filepath.Join(dir, "revisio
 
 // readSights reads the revisions that were seen of a cluster. What is no line of
 // them tells nothing: without it, a compaction only has to wait.
-func readSights(r io.Reader) (out []remediate.Sight) {
+func readSights(r io.Reader) (out []edit.Sight) {
 	in := bufio.NewScanner(io.LimitReader(r, 1<<20))
 	for in.Scan() {
-		var s remediate.Sight
+		var s edit.Sight
 		if json.Unmarshal(in.Bytes(), &s) == nil && s.Revision > 0 && !s.At.IsZero() {
 			out = append(out, s)
 		}
@@ -38,7 +38,7 @@ func readSights(r io.Reader) (out []remediate.Sight) {
 // sights returns the revisions that were seen of a cluster, and adds the one
 // that is seen now, for later compactions. A folder that cannot be written to
 // costs no more than that.
-func sights(dir, cluster string, now remediate.Sight) (seen []remediate.Sight) {
+func sights(dir, cluster string, now edit.Sight) (seen []edit.Sight) {
 	path := sightsFile(dir, cluster)
 	if b, err := os.ReadFile(path); err == nil {
 		seen = readSights(bytes.NewReader(b))

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -132,7 +133,7 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	} else if st, err := r.ReadState(snap); err == nil { // Make reports the error
 		o.SnapshotAt = newestSnapshot(snapshots, st)
 		o.DefragRate = s.defragRate(st.ClusterID)
-		seen := sights(s.StateDir, st.ClusterID, remediate.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
+		seen := sights(s.StateDir, st.ClusterID, edit.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
 		if r == &remediate.CompactHistory {
 			o.Seen = seen
 		}

@@ -119,18 +119,17 @@ func (r *Report) AddPlans(site Site) {
 func (s Site) plan(id PlanID, repair Repair) (plan Plan, route command.Route) {
 	digest := sha256.New()
 	for i, step := range repair.Steps {
-		commands := step.FixCommands()
 		isTypedHere := step.Place == "" || (step.On != "" && step.On == s.LocalNode)
-		if len(commands) == 0 || !isTypedHere {
+		if !step.canBeApplied() || !isTypedHere {
 			break
 		}
 		plan.Steps = append(plan.Steps, repair.First+i)
-		for _, args := range commands {
-			route = route.Join(args.Route())
-			if args.Is("fix", edit.RetryCommand) { // it is added as soon as a pod is rejected, and changes no setting
+		for _, fix := range step.Fixes {
+			route = route.Join(fix.Route)
+			if _, isRetry := fix.Action.(*edit.Retry); isRetry { // it is added as soon as a pod is rejected, and changes no setting
 				continue
 			}
-			fmt.Fprintf(digest, "%q %q\n", s.Connection.Strip(args).WithoutRoute().WithoutClusterID(), step.Nodes)
+			fmt.Fprintf(digest, "%q %q\n", command.Args(fix.Action.Args()), step.Nodes)
 		}
 	}
 	id.Steps = fmt.Sprintf("%.3x", digest.Sum(nil))
@@ -146,15 +145,7 @@ func (s Site) FixCommand(route command.Route, args ...string) string {
 	return s.Connection.Command(line.String())
 }
 
-// FixCommands returns the runs of ktriage fix that make a step's change. It returns nil if the step needs anything else.
-func (r Remedy) FixCommands() []command.Args {
-	commands := command.ParseArgs(r.Command)
-	isNoStep := func(args command.Args) bool {
-		namesChange := len(args) > 1 && args.Is("fix") && !strings.HasPrefix(args[1], "-")
-		return !namesChange || args.Has("dry-run") || args.Has("yes") || args.Has("from") || args.Is("fix", edit.RestoreCommand)
-	}
-	if r.Role != checks.Repair || len(r.Placeholders) > 0 || slices.ContainsFunc(commands, isNoStep) {
-		return nil
-	}
-	return commands
+// canBeApplied reports whether ktriage fix can take the step without the operator's help.
+func (r Remedy) canBeApplied() bool {
+	return r.Role == checks.Repair && len(r.Placeholders) == 0 && len(r.Fixes) > 0
 }

@@ -11,10 +11,15 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-func repairStep(line string) report.Remedy { return report.Remedy{Role: checks.Repair, Command: line} }
+func repairStep(template string) report.Remedy {
+	line, _ := command.Place{}.Render(template)
+	return report.Remedy{Role: checks.Repair, Command: line.Text, Fixes: line.Fixes}
+}
 
-func thenStep(line string) report.Remedy {
-	return report.Remedy{Role: checks.Repair, Command: line, Then: true}
+func thenStep(template string) report.Remedy {
+	step := repairStep(template)
+	step.Then = true
+	return step
 }
 
 func planned(site report.Site, steps ...report.Remedy) report.Problem {
@@ -27,7 +32,10 @@ func TestPlansCoverWhatKtriageCanApply(t *testing.T) {
 	const first, second = "ktriage fix object a/1 --delete", "ktriage fix object a/2 --delete"
 	look := report.Remedy{Role: checks.Inspect, Command: "kubectl get pods"}
 	onNode := func(node string) report.Remedy {
-		return report.Remedy{Role: checks.Repair, Command: "ktriage fix etcd-member-replace", Place: effect.Node, On: node}
+		step := repairStep("ktriage fix etcd-member-replace")
+		step.Place = effect.Node
+		step.On = node
+		return step
 	}
 	blank := repairStep("ktriage fix object a/NAME --delete")
 	blank.Placeholders = []string{"NAME"}
@@ -92,7 +100,7 @@ func TestPlanIDDependsOnTheChangeAndNotOnTheRoute(t *testing.T) {
 	const edit = "ktriage fix manifest etcd --set-flag a=1"
 	prod := report.Site{Connection: command.Connection{Kube: []command.Flag{{Name: "context", Value: "prod"}}}}
 	want := idOf(report.Site{}, edit, "cp-1")
-	if got := idOf(prod, edit+" --ssh=ops@192.0.2.1 --context prod --cluster-id=0123ab", "cp-1"); got != want {
+	if got := idOf(prod, edit+" --ssh=ops@192.0.2.1 --cluster-id=0123ab", "cp-1"); got != want {
 		t.Errorf("another route gives %s, want %s", got, want)
 	}
 	if idOf(report.Site{}, edit+"0", "cp-1") == want || idOf(report.Site{}, edit, "cp-1", "cp-2") == want {

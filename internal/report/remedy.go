@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // A Remedy is one suggested step.
@@ -43,6 +44,10 @@ type Remedy struct {
 	Undo     effect.Undo `json:"undo,omitempty"`
 	// Parts are those from which the title was joined. Older reports have none.
 	Parts *advice.Parts `json:"parts,omitempty"`
+
+	// Fixes and Diagnosis are those of the command's [command.Line]. A report that was read from a file has neither.
+	Fixes     []command.Fix      `json:"-"`
+	Diagnosis *command.Diagnosis `json:"-"`
 }
 
 // IsUsualVerification reports whether the step only waits for the problem to be gone.
@@ -54,6 +59,7 @@ func NewRemedy(s advice.Step) Remedy {
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
+		Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
@@ -23,6 +24,8 @@ type Env struct {
 
 	// Reword, if set, edits each finding before it is judged. Tests use it to show that no decision depends on wording.
 	Reword func(*checks.Finding)
+	// OnReport, if set, gets each report. Tests use it to see the typed steps, which no output format has.
+	OnReport func(*report.Report)
 
 	etcdPassword string // as typed at the prompt
 }

@@ -177,6 +177,9 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	if j.UpgradeTo != 0 {
 		rep = spec.upgradeReport(result, doc, rep)
 	}
+	if env.OnReport != nil {
+		env.OnReport(rep)
+	}
 	return diagnosed{report: rep, meta: m, reverts: reverts}
 }
 

@@ -86,7 +86,7 @@ func isRenewal(p *pki.Plan) bool {
 func SignByCluster(node, login string) checks.Remedy {
 	r := checks.Remedy{
 		Title:   "have the cluster sign the certificate of the kubelet on " + node + " again, and restart that kubelet",
-		Command: "ktriage fix " + string(edit.KubeletCertificate),
+		Command: "ktriage fix " + edit.KubeletCertificate,
 		Unless:  "that kubelet's key may have leaked",
 		Risk:    checks.Disruptive,
 		Cost:    effect.Cost{Confined: true, Undo: effect.Journal},

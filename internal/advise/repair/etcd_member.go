@@ -3,6 +3,7 @@ package repair
 import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // IsolatedMember are the remedies for an etcd member that is cut off from a cluster which has a leader.
@@ -29,14 +30,11 @@ var SlowLink = checks.Remedy{
 
 // MoveLeader returns the remedy that makes another member the leader of etcd.
 func MoveLeader(to string) checks.Remedy {
+	move := edit.NewRecipe(edit.MoveLeader)
+	move.Options.To = to // so that pasting it again cannot give the leadership back
 	return checks.Remedy{
 		Title:  "move etcd's leadership off this member as a stopgap",
-		Action: &leaderMove{to},
+		Action: move,
 		Risk:   checks.Disruptive,
 	}
 }
-
-// A leaderMove names its successor, so that pasting it again cannot give the leadership back.
-type leaderMove struct{ to string }
-
-func (m *leaderMove) Args() []string { return []string{"fix", "etcd-move-leader", "--to", m.to} }

@@ -21,7 +21,7 @@ func (x Situation) RenewOwnLogin() []checks.Remedy {
 	}
 	r := checks.Remedy{
 		Title:   "have a control-plane node renew the certificate in your kubeconfig",
-		Command: "ktriage fix " + string(edit.AdminCertificate),
+		Command: "ktriage fix " + edit.AdminCertificate,
 		Unless:  "its key may have leaked",
 		Risk:    checks.Safe, Cost: effect.Harmless,
 	}

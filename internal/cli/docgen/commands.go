@@ -19,7 +19,7 @@ func commandsDoc(root *cobra.Command, shared *pflag.FlagSet) []byte {
 	var walk func(*cobra.Command)
 	walk = func(c *cobra.Command) {
 		for _, sub := range c.Commands() {
-			if sub.Hidden || sub.Name() == "help" {
+			if sub.Hidden || sub.Name() == "help" || c.Name() == "plan" { // plan has the same recipes as fix
 				continue
 			}
 			if sub.Runnable() && (sub.Parent().Name() != "completion") {

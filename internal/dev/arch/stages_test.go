@@ -23,6 +23,7 @@ var stages = []struct {
 	{"configure", []string{"internal/config"}},
 	{"run", []string{"internal/run"}},
 	{"maintain", []string{"internal/maintain"}},
+	{"fix", []string{"internal/fix"}},
 	{"command line", []string{"internal/cli", "cmd"}},
 	{"development", []string{"internal/dev", "internal/integration"}},
 }

@@ -19,6 +19,11 @@ func TestCommandsAndFlags(t *testing.T) {
 	for line := range strings.Lines(read(t, newest.file("flags.txt"))) {
 		command, flags, _ := strings.Cut(line, ":")
 		got := "\n" + ktriage(t, 0, strings.Fields("__complete "+command+" -")...)
+		if command == "fix" || command == "plan" { // each recipe offers its own flags
+			for _, r := range remediate.Recipes {
+				got += ktriage(t, 0, "__complete", command, r.ID, "-")
+			}
+		}
 		for flag := range strings.FieldsSeq(flags) {
 			if !strings.Contains(got, "\n"+flag+"\t") {
 				t.Errorf("ktriage %s lost %s", command, flag)
@@ -61,7 +66,7 @@ func parse(line string) error {
 	if len(args) == 0 { // prose names commands without their arguments
 		return nil
 	}
-	if _, isRecipe := remediate.Find(args[0]); cmd.HasSubCommands() && !isRecipe { // a group rejects them only when it runs
+	if cmd.HasSubCommands() { // a group rejects them only when it runs
 		return fmt.Errorf("unknown command %q", args[0])
 	}
 	return cmd.ValidateArgs(args)

@@ -95,6 +95,7 @@ func (e *Edit) stateOfFiles(items []journal.Item) (txn.State, error) {
 func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error) {
 	p := e.kind.preview(d)
 	p.Changes = true
+	p.Binding = e.binding(d)
 	e.before = e.observe(ctx, d)
 	e.unchecked = nil
 	if d == txn.Forward {
@@ -113,6 +114,23 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	warnings, harm := e.checkHazards(ctx, d)
 	p.Notes = slices.Concat(p.Notes, r.notes, e.announceStorage(ctx, d), e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
+}
+
+func (e *Edit) binding(d txn.Direction) (b txn.Binding) {
+	_, isGenerated := e.kind.(*credentialsEdit)
+	for _, it := range e.Entry.Items {
+		after := e.contentOf(it, d)
+		if isGenerated && d == txn.Forward {
+			after = nil
+		}
+		b.Add(it.Name, "", e.contentOf(it, !d), after)
+	}
+	for _, a := range e.attributes {
+		if isGenerated { // the file behind a new link is named after the time, and has the link's content
+			delete(b, a.Link)
+		}
+	}
+	return b
 }
 
 // Write implements txn.Target.

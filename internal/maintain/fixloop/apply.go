@@ -25,7 +25,7 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 		Cluster: l.diagnosedCluster,
 		Plan:    repair.Plan.ID,
 		Problem: outcome.BaselineOf(l.latest, p),
-		Steps:   sequence.StepsOf(repair, l.Connection),
+		Steps:   sequence.StepsOf(repair, l.latest.Cluster.ID),
 		ByHand:  repair.ByHand(),
 	}
 	state := stateOf(p)

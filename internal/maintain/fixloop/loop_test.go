@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
 	"github.com/ktriage/ktriage/internal/run"
@@ -47,7 +48,16 @@ func newCluster(t *testing.T, faults ...fault) *cluster {
 }
 
 func step(args string) report.Remedy {
-	return report.Remedy{Title: "apply " + args, Role: checks.Repair, Command: "ktriage fix " + args, Undo: effect.Journal}
+	r := typed("ktriage fix " + args)
+	r.Title = "apply " + args
+	r.Role = checks.Repair
+	r.Undo = effect.Journal
+	return r
+}
+
+func typed(template string) report.Remedy {
+	line, _ := command.Place{}.Render(template)
+	return report.Remedy{Command: line.Text, Fixes: line.Fixes, Diagnosis: line.Diagnosis}
 }
 
 func then(args string) report.Remedy {
@@ -82,14 +92,14 @@ func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.R
 }
 
 func (c *cluster) engine(ctx context.Context, call sequence.Call) (sequence.Result, error) {
-	line := call.Args.String()
+	line := call.Args().String()
 	switch {
-	case call.Args.Is("fix", "undo"):
+	case call.Args().Is("fix", "undo"):
 		return sequence.Unneeded, errors.New("there is no edit")
-	case call.Args.Has("dry-run"):
+	case call.DryRun:
 		fmt.Fprintln(call.Stdout, "preview of", line)
 		return sequence.Changed, nil
-	case !call.Proxy.Confirm(ctx):
+	case !call.Operator.Confirm(ctx):
 		return sequence.Refused, errors.New("not confirmed")
 	case line == "ktriage fix "+c.failing:
 		return sequence.Restored, errors.New("it did not start")
@@ -164,16 +174,16 @@ func TestOneConfirmationCoversAPlanAndTheNextProblemIsOffered(t *testing.T) {
 	final := then("etcd-compact")
 	final.Undo = ""
 	c := newCluster(t,
-		fault{id: "aa", steps: []report.Remedy{step("object a/1"), final}, cure: "etcd-compact"},
-		fault{id: "bb", steps: []report.Remedy{step("object b/1")}, cure: "object b/1"})
+		fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), final}, cure: "etcd-compact"},
+		fault{id: "bb", steps: []report.Remedy{step("object b/1 --delete")}, cure: "object b/1 --delete"})
 	s := c.session(t, true, "y", "n")
 	s.expect(outcome.Fixed, false, "fault aa", "preview of ktriage fix object a/1", "preview of ktriage fix etcd-compact",
 		"Step 2 cannot be undone", "Continue?", "1/2", "2/2", "FIXED", "ktriage fix undo", "fault bb", "Show the plan")(s.Guide(t.Context()))
-	c.wantApplied(t, "object a/1", "etcd-compact")
+	c.wantApplied(t, "object a/1 --delete", "etcd-compact")
 }
 
 func TestDecliningChangesNothing(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
 	s := c.session(t, true, "")
 	s.expect("", false, "Continue?")(s.Guide(t.Context()))
 	c.wantApplied(t)
@@ -189,14 +199,14 @@ func TestDangerousPlanNeedsTheWholeWord(t *testing.T) {
 }
 
 func twoChoices() fault {
-	return fault{id: "aa", steps: []report.Remedy{step("object a/1"), step("object a/2")}, cure: "object a/2"}
+	return fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), step("object a/2 --delete")}, cure: "object a/2 --delete"}
 }
 
 func TestFailedChoiceIsNotOfferedAgain(t *testing.T) {
 	c := newCluster(t, twoChoices())
 	s := c.session(t, true, "1", "y", "y", "y")
 	s.expect(outcome.Fixed, false, "Choose", "Which? [1/2/N]", "NOT FIXED", "Show the plan", "FIXED  The problem is gone")(s.Guide(t.Context()))
-	c.wantApplied(t, "object a/1", "object a/2")
+	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
 	if asked := strings.Count(s.output.String(), "Which?"); asked != 1 {
 		t.Errorf("the choice was offered %d times", asked)
 	}
@@ -210,30 +220,30 @@ func TestYesNeverChooses(t *testing.T) {
 }
 
 func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "nothing"})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "nothing"})
 	s := c.session(t, false)
 	s.expect(outcome.NotFixed, false, "NOT FIXED", "The changes are kept")(s.Problem(t.Context(), c.planID()))
 	c.faults[0].symptoms = []report.Symptom{{Check: "seen-in-a-longer-sample", Status: checks.Warning}}
 	s = c.session(t, false)
 	s.expect("", true, "did not end the problem", "--again")(s.Problem(t.Context(), c.planID()))
-	c.wantApplied(t, "object a/1")
+	c.wantApplied(t, "object a/1 --delete")
 
 	c.now = c.now.Add(failureCountsFor)
 	s = c.session(t, true, "y", "y", "y")
 	s.expect(outcome.NotFixed, false)(s.Guide(t.Context()))
-	c.wantApplied(t, "object a/1", "object a/1")
+	c.wantApplied(t, "object a/1 --delete", "object a/1 --delete")
 }
 
 func TestUnseenResultIsNoSuccess(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "object a/1"})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
 	c.isBlind = true
 	s := c.session(t, false)
 	s.expect(outcome.CannotTell, false, "CANNOT TELL", "has no result", "ktriage doctor")(s.Problem(t.Context(), c.planID()))
 }
 
 func TestStoppedPlanIsResumed(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1"), then("object a/2")}, cure: "object a/2"})
-	c.failing = "object a/2"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), then("object a/2 --delete")}, cure: "object a/2 --delete"})
+	c.failing = "object a/2 --delete"
 	s := c.session(t, false)
 	s.expect(outcome.NotFixed, false, "step 2: it did not start", "NOT FIXED", "ktriage fix --resume ")(s.Problem(t.Context(), c.planID()))
 	records, _ := c.store.Records()
@@ -245,7 +255,7 @@ func TestStoppedPlanIsResumed(t *testing.T) {
 	c.now = records[0].Created
 	s = c.session(t, false)
 	s.expect(outcome.Fixed, false, "has done 1 of 2 steps", "2/2", "FIXED")(s.Resume(t.Context(), records[0].ID))
-	c.wantApplied(t, "object a/1", "object a/2")
+	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
 }
 
 func TestRouteIsTakenOnlyIfAllowed(t *testing.T) {
@@ -266,7 +276,7 @@ func TestRouteIsTakenOnlyIfAllowed(t *testing.T) {
 
 func TestDiagnosisOverSSHIsOffered(t *testing.T) {
 	const edit = "revert 123456 --ssh=cp-1"
-	look := report.Remedy{Role: checks.Inspect, Command: "ktriage doctor --ssh=cp-1"}
+	look := typed("ktriage doctor --ssh=cp-1")
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look}, cure: edit, overSSH: []report.Remedy{step(edit)}})
 	s := c.session(t, true, "y", "y")
 	s.expect(outcome.Fixed, false, "log in to cp-1", "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
@@ -274,8 +284,8 @@ func TestDiagnosisOverSSHIsOffered(t *testing.T) {
 }
 
 func TestDiagnosisOverSSHComesBeforeAStopgapThatFollowsIt(t *testing.T) {
-	const edit, stopgap = "revert 123456 --ssh=cp-1", "object a/1"
-	look := report.Remedy{Role: checks.Inspect, Command: "ktriage doctor --ssh=cp-1"}
+	const edit, stopgap = "revert 123456 --ssh=cp-1", "object a/1 --delete"
+	look := typed("ktriage doctor --ssh=cp-1")
 	for answer, want := range map[string]string{"y": edit, "n": stopgap} {
 		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look, step(stopgap)}, cure: want, overSSH: []report.Remedy{step(edit)}})
 		s := c.session(t, true, answer, "y")
@@ -285,7 +295,7 @@ func TestDiagnosisOverSSHComesBeforeAStopgapThatFollowsIt(t *testing.T) {
 }
 
 func TestSwitchOfContextStopsThePlan(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
 	s := c.session(t, false)
 	s.Cluster = func() sequence.Cluster {
 		if strings.Contains(s.output.String(), "preview of") {
@@ -298,7 +308,7 @@ func TestSwitchOfContextStopsThePlan(t *testing.T) {
 }
 
 func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "object a/1"})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
 	s := c.session(t, false)
 	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
 		defer func() { c.applied = nil }()
@@ -308,7 +318,7 @@ func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
 }
 
 func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1")}, cure: "object a/1"})
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
 	printed := c.planID()
 	c.faults[0].id = "bb"
 	for _, stale := range []string{"aa", "aa-123456"} {
@@ -317,5 +327,5 @@ func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
 	}
 	s := c.session(t, false)
 	s.expect(outcome.Fixed, false, "FIXED")(s.Problem(t.Context(), printed))
-	c.wantApplied(t, "object a/1")
+	c.wantApplied(t, "object a/1 --delete")
 }

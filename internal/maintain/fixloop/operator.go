@@ -40,13 +40,21 @@ func (o operator) Show(preview string) {
 	o.print(func(s *layout.Screen) { fixview.Output(s, "", preview) })
 }
 
-// Reconfirm needs no answer under --yes, which confirms the report's plan and not a preview.
-func (o operator) Reconfirm(ctx context.Context, preview string) bool {
+// Reconfirm needs no answer under --yes, which confirms the report's plan and not a preview. But --yes does not cover
+// a change that somebody else has made in the meantime.
+func (o operator) Reconfirm(ctx context.Context, preview string, d sequence.Difference) bool {
+	reason := "This step would do something that the preview did not show:"
+	if d == sequence.Overtaken {
+		reason = "What this step edits has changed since the preview. It would now do this:"
+	}
 	o.draw(func(s *layout.Screen) {
-		s.Text(layout.Warning, "This step would do something that the preview did not show:")
+		s.Text(layout.Warning, reason)
 		fixview.Output(s, "", preview)
 	})
-	return o.Yes || o.Console.Ask(ctx, "Continue?")
+	if o.Yes {
+		return d != sequence.Overtaken
+	}
+	return o.Console.Ask(ctx, "Continue?")
 }
 
 func (o operator) Decide(ctx context.Context, question string) bool {

@@ -78,15 +78,13 @@ func askedRoute(p report.Problem) (command.Route, bool) {
 		steps = append(slices.Clone(steps), *p.NextCommand)
 	}
 	for _, step := range steps {
-		for _, args := range command.ParseArgs(step.Command) {
-			if route := args.Route(); args.Is("doctor") && route.SSH {
-				if len(step.Placeholders) > 0 { // --ssh looks for the hosts itself
-					route.Hosts = nil
-				}
-				route.Exec = false
-				return route, true
-			}
+		if step.Diagnosis == nil || !step.Diagnosis.Route.SSH {
+			continue
 		}
+		if len(step.Placeholders) > 0 { // --ssh looks for the hosts itself
+			return command.Route{SSH: true}, true
+		}
+		return command.Route{SSH: true, Hosts: step.Diagnosis.Route.Hosts}, true
 	}
 	return command.Route{}, false
 }

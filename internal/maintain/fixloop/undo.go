@@ -72,8 +72,8 @@ func (l *Loop) withUndoHint(record *sequence.Record, err error) error {
 	}
 	if singles := record.SingleUndos(); len(singles) > 1 {
 		hint += "\nor undo single edits, in this order:"
-		for _, args := range singles {
-			hint += "\n  " + l.Connection.Command(args.String())
+		for _, undo := range singles {
+			hint += "\n  " + l.Connection.Command(undo.Args().String())
 		}
 	}
 	return usererr.Hint(err, hint)
@@ -101,7 +101,7 @@ func (l *Loop) addLastingSteps(s *layout.Screen, record *sequence.Record) {
 		label = ""
 		if !isFinished && step.RecipePlan != "" {
 			s.Row("", "It is unfinished. To continue it:")
-			s.Command("", l.Connection.Command(step.Command().String()))
+			s.Command("", l.Connection.Command(step.Next().Args().String()))
 		}
 	}
 }

@@ -78,11 +78,9 @@ func (l *Loop) progress(format string, args ...any) {
 func (l *Loop) verificationView(p report.Problem) run.DoctorOptions {
 	view := l.View
 	for _, step := range p.Steps() {
-		for _, args := range command.ParseArgs(step.Command) {
-			if step.Role == checks.Verify && args.Is("doctor") {
-				view.Deep = view.Deep || args.Has("deep")
-				view.Source.Logs = view.Source.Logs || (args.Has("logs") && !view.Source.NoFollowUp)
-			}
+		if d := step.Diagnosis; d != nil && step.Role == checks.Verify {
+			view.Deep = view.Deep || d.Deep
+			view.Source.Logs = view.Source.Logs || (d.Logs && !view.Source.NoFollowUp)
 		}
 	}
 	return view

@@ -31,6 +31,8 @@ type Edit struct {
 	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
 	Risk string
 
+	isGenerated bool // the new content differs each time that the edit is planned
+
 	caution   string   // for the preview
 	doubt     string   // why the edit cannot count as verified
 	finished  bool     // it was verified by an earlier run
@@ -196,6 +198,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		}
 		p.Notes = append(p.Notes, warnings...)
 		p.Diff += e.diff(x, now, next)
+		e.bind(&p.Binding, x, now, d)
 		if x.Released {
 			continue
 		}
@@ -256,6 +259,17 @@ func (e *Edit) diff(x *object, now, next document) string {
 	}
 	before, after := hideSecrets(bare(now), next)
 	return txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
+}
+
+// bind adds the change of one object. A restart's time and a new certificate differ each time, so they are left out.
+func (e *Edit) bind(b *txn.Binding, x *object, now document, d txn.Direction) {
+	sent, _, _ := x.next(now, d) // not the result of the dry run, to which admission may add a time; put reports the error
+	before := text(bare(now))
+	after := text(bare(sent))
+	if e.isGenerated || x.Restart {
+		before, after = nil, nil
+	}
+	b.Add(x.Path, string(meta(now).GetUID()), before, after)
 }
 
 // update writes the record to the journal entry.

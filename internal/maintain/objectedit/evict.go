@@ -97,6 +97,14 @@ func (e *Eviction) Preview(ctx context.Context) (lines []string, _ error) {
 	return append(lines, "an eviction cannot be undone"), nil
 }
 
+// Selected implements [txn.Deletion].
+func (e *Eviction) Selected() (uids []types.UID) {
+	for _, pod := range e.pods {
+		uids = append(uids, pod.UID)
+	}
+	return uids
+}
+
 // check returns the pod that would replace a running one, or nil for a pod without a node.
 func (e *Eviction) check(ctx context.Context, pod *corev1.Pod) (replacement *corev1.Pod, _ error) {
 	now, err := e.readPod(ctx, pod.Name)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -43,7 +44,8 @@ func (r helmRevision) version() int {
 func (r helmRevision) isSuperseded() bool { return r.Labels["status"] == "superseded" }
 
 // PlanHelmPruning finds what the releases have besides their newest revisions.
-func (c *Cluster) PlanHelmPruning(ctx context.Context, history *edit.HelmHistory, kept int) (*HelmPruning, error) {
+func (c *Cluster) PlanHelmPruning(ctx context.Context, history *edit.HelmHistory) (*HelmPruning, error) {
+	kept := cmp.Or(history.Kept, edit.KeptRevisions)
 	p := &HelmPruning{Cluster: c, resource: "secrets", kept: kept, obsolete: map[string][]helmRevision{}}
 	if history.InConfigMaps {
 		p.resource = "configmaps"
@@ -105,6 +107,16 @@ func (p *HelmPruning) Preview(ctx context.Context) (lines []string, _ error) {
 		fmt.Sprintf("each release keeps its newest %s, the deployed one and the last superseded one", checks.Count(p.kept, "revision")),
 		"WARNING: this cannot be undone, and Helm cannot roll back to a deleted revision",
 	), nil
+}
+
+// Selected implements [txn.Deletion].
+func (p *HelmPruning) Selected() (uids []types.UID) {
+	for _, revisions := range p.obsolete {
+		for _, r := range revisions {
+			uids = append(uids, r.UID)
+		}
+	}
+	return uids
 }
 
 // Do implements [txn.Action]. It skips a revision that has changed since the plan.

@@ -178,6 +178,16 @@ func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
 	return append(lines, warning), nil
 }
 
+// Selected implements [txn.Deletion].
+func (p *Pruning) Selected() (uids []types.UID) {
+	for _, objects := range p.obsolete {
+		for _, o := range objects {
+			uids = append(uids, o.UID)
+		}
+	}
+	return uids
+}
+
 // Do implements [txn.Action]. It skips a Job that has changed since the plan. Reports change all the time.
 func (p *Pruning) Do(ctx context.Context) (string, error) {
 	// The default for Jobs is to orphan their pods, which adds a finalizer. That write fails during the alarm.

@@ -21,7 +21,11 @@ func (c *Cluster) PlanRollout(ctx context.Context, r *edit.Rollout) (*Edit, erro
 		return nil, usererr.Usagef("only a Deployment, a DaemonSet or a StatefulSet can be restarted")
 	}
 	changes := []edit.Change{restartChange()}
-	return c.Plan(ctx, &edit.Object{Resource: r.Resource, Namespace: r.Namespace, Name: r.Name, Changes: changes})
+	e, err := c.Plan(ctx, &edit.Object{Resource: r.Resource, Namespace: r.Namespace, Name: r.Name, Changes: changes})
+	if err == nil {
+		e.isGenerated = true
+	}
+	return e, err
 }
 
 // restartChange returns the change of a pod template that only replaces its pods.

@@ -67,7 +67,11 @@ func (c *Cluster) planRenewal(ctx context.Context, stale []bundleField, backends
 	}})
 	note := fmt.Sprintf("this puts a self-signed certificate for the same key and names into Secret %s; nothing renews it before it expires on %s; "+
 		"the journal keeps a copy of that Secret", secret.Name, renewed.NotAfter.UTC().Format(time.DateOnly))
-	return c.planAll(ctx, "the certificate of Service "+service.ID(), note, edits)
+	e, err := c.planAll(ctx, "the certificate of Service "+service.ID(), note, edits)
+	if err == nil {
+		e.isGenerated = true
+	}
+	return e, err
 }
 
 // mountedCopy returns the Secret of a Deployment that has a certificate, and the field of its data. The field is "" if there is none.

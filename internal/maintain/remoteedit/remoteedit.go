@@ -6,13 +6,13 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -26,7 +26,8 @@ import (
 )
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
-const PeerFlag = "ssh-host"
+// Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
+const PeerFlag = "ssh-node"
 
 // ExitNothing is the far end's exit code if there is nothing to do on the node.
 const ExitNothing = 6
@@ -45,12 +46,13 @@ const (
 	output   = "1 "
 	note     = "2 "
 	question = "? "
-	// verified is a whole line. A node with an older ktriage, which only checks liveness, never sends it.
+	// verified is a whole line.
 	verified = "! verified"
 	// outage is a whole line. It says that what the node edits did not work before the edit.
 	outage = "! outage"
-	// steps precedes the number of steps that a recipe has planned.
-	steps = "! steps "
+	// previewLine precedes a line of a preview, and binding the JSON of its [txn.Binding], which ends the preview.
+	previewLine = "3 "
+	binding     = "! binding "
 )
 
 type tagged struct {
@@ -78,7 +80,20 @@ type NearEnd struct {
 	answer <-chan string
 }
 
-// Confirm asks the operator.
+// Show implements [txn.Operator].
+func (n *NearEnd) Show(preview txn.Shown) error {
+	if _, err := io.WriteString(&tagged{to: n.out, tag: previewLine}, preview.Text); err != nil {
+		return err
+	}
+	text, _ := json.Marshal(preview.Binding) // it has only strings
+	_, err := fmt.Fprintf(n.out, "%s%s\n", binding, text)
+	return err
+}
+
+// Decide implements [txn.Operator]. The near end takes no other question than that about the preview.
+func (*NearEnd) Decide(context.Context, string) bool { return false }
+
+// Confirm implements [txn.Operator].
 func (n *NearEnd) Confirm(ctx context.Context) bool {
 	fmt.Fprintln(n.out, question)
 	select {
@@ -94,9 +109,6 @@ func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
 
 // Outage says that what the node edits did not work before the edit.
 func (n *NearEnd) Outage() { fmt.Fprintln(n.out, outage) }
-
-// Steps says how many steps a recipe has planned.
-func (n *NearEnd) Steps(count int) { fmt.Fprintf(n.out, "%s%d\n", steps, count) }
 
 // Serve makes a console the far end's. The context ends with its standard input.
 func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
@@ -125,11 +137,11 @@ const (
 )
 
 // allows reports whether the rollout may go from a host with an unverified edit to the next.
-func (p Policy) allows(ctx context.Context, c console.Console, host, next string) bool {
+func (p Policy) allows(ctx context.Context, operator txn.Operator, host, next string) bool {
 	if p != Ask {
 		return p == Continue
 	}
-	return c.Decide(ctx, fmt.Sprintf("the change is not verified on %s; go on to %s all the same?", host, next))
+	return operator.Decide(ctx, fmt.Sprintf("the change is not verified on %s; go on to %s all the same?", host, next))
 }
 
 // A Command is what each node runs.
@@ -140,14 +152,13 @@ type Command struct {
 	// Hint says how to go on after a failure, if the command makes no edit that ktriage fix undo lists.
 	Hint string
 
+	Operator txn.Operator
 	// Admit, if set, is called before each node. Its error stops the rollout.
 	Admit func(context.Context) error
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
 	OnUnverified func()
 	// OnOutage, if set, is called after a success if what was edited had worked on none of the nodes.
 	OnOutage func()
-	// OnSteps, if set, gets the number of steps of a recipe before its question.
-	OnSteps func(count int)
 }
 
 func (command Command) admit(ctx context.Context) error {
@@ -158,10 +169,7 @@ func (command Command) admit(ctx context.Context) error {
 }
 
 // signals are what a node has said about its edit.
-type signals struct {
-	isVerified, wasDown bool
-	onSteps             func(count int)
-}
+type signals struct{ isVerified, wasDown bool }
 
 // isDownOn makes a silent dry run, to find out whether what the command edits is broken on a host too.
 func (command Command) isDownOn(ctx context.Context, client sshnode.Client, host string) bool {
@@ -169,7 +177,7 @@ func (command Command) isDownOn(ctx context.Context, client sshnode.Client, host
 	silent := console.Console{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
 	var said signals
 	exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
-		return relay(ctx, silent, host, stdin, stdout, &said)
+		return relay(ctx, silent, txn.Terminal{Console: &silent}, host, stdin, stdout, &said)
 	})
 	return gap == nil && exit.Code == 0 && said.wasDown
 }
@@ -179,7 +187,6 @@ func (command Command) isDownOn(ctx context.Context, client sshnode.Client, host
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
-	c.Stdin = bufio.NewReader(c.Stdin) // one buffer for all the questions
 	var done, skipped, unverified []string
 	wereAllDown := true
 	for i, host := range hosts {
@@ -191,10 +198,10 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 		fmt.Fprintln(c.Stdout, HostHeading+host)
 		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
 		started := false
-		said := signals{onSteps: command.OnSteps}
+		var said signals
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
-			return relay(ctx, c, host, stdin, stdout, &said)
+			return relay(ctx, c, command.Operator, host, stdin, stdout, &said)
 		})
 		var err error
 		touched := true
@@ -219,7 +226,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 			if command.OnUnverified != nil {
 				command.OnUnverified()
 			}
-			if rest := hosts[i+1:]; len(rest) == 0 || (said.wasDown && command.isDownOn(ctx, client, rest[0])) || policy.allows(ctx, c, host, rest[0]) {
+			if rest := hosts[i+1:]; len(rest) == 0 || (said.wasDown && command.isDownOn(ctx, client, rest[0])) || policy.allows(ctx, command.Operator, host, rest[0]) {
 				continue
 			}
 			err = usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
@@ -259,14 +266,15 @@ func list(label string, hosts []string) string {
 }
 
 // relay shows what the node says, and asks its question. When the operator is gone, it makes the node restore.
-func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCloser, stdout io.Reader, said *signals) error {
+func relay(ctx context.Context, c console.Console, operator txn.Operator, host string, stdin io.WriteCloser, stdout io.Reader, said *signals) error {
 	lines := bufio.NewScanner(stdout)
 	lines.Buffer(nil, 16<<20)
-	var mask secretfree.DiffMask // a node with an older ktriage has none
+	printable := func(line string) string { return c.Rename(term.Clean(line)) + "\n" }
+	preview := txn.Shown{Host: host}
 	for lines.Scan() {
 		var err error
 		switch line := lines.Text(); {
-		case line == question && c.Confirm(ctx):
+		case line == question && operator.Confirm(ctx):
 			_, err = fmt.Fprintln(stdin, "yes")
 		case line == question:
 			stdin.Close()
@@ -274,14 +282,17 @@ func relay(ctx context.Context, c console.Console, host string, stdin io.WriteCl
 			said.isVerified = true
 		case line == outage:
 			said.wasDown = true
-		case strings.HasPrefix(line, steps):
-			if count, err := strconv.Atoi(line[len(steps):]); err == nil && said.onSteps != nil {
-				said.onSteps(count)
+		case strings.HasPrefix(line, previewLine):
+			preview.Text += printable(line[len(previewLine):])
+		case strings.HasPrefix(line, binding):
+			if err = json.Unmarshal([]byte(line[len(binding):]), &preview.Binding); err == nil {
+				err = operator.Show(preview)
 			}
+			preview = txn.Shown{Host: host}
 		case strings.HasPrefix(line, note):
 			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
 		default:
-			_, err = fmt.Fprintln(c.Stdout, c.Rename(term.Clean(mask.Line(strings.TrimPrefix(line, output)))))
+			_, err = io.WriteString(c.Stdout, printable(strings.TrimPrefix(line, output)))
 		}
 		if err != nil {
 			stdin.Close()

@@ -5,26 +5,26 @@ import (
 	"io"
 	"slices"
 
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
-// An Engine runs one command of ktriage on the selected cluster. Its error explains any result but [Changed].
+// An Engine makes one change on the selected cluster. Its error explains any result but [Changed].
 type Engine func(context.Context, Call) (Result, error)
 
-// A Call is a command, with what the plan needs to know about its course.
+// A Call is a change, with what the plan needs to know about its course.
 type Call struct {
-	Args command.Args
+	command.Fix
+	DryRun bool
 	// EditID is the ID that its edit gets, on every node.
 	EditID string
 	// IsUnseen says that the plan's preview could not show what the command does.
 	IsUnseen bool
 	Stdout   io.Writer
-	Proxy    console.Proxy
+	Operator txn.Operator
 	// OnRecipePlan is called before a recipe starts, with the file from which it can be resumed. An error stops the recipe.
 	OnRecipePlan func(file string) error
-	// OnRecipeSteps is called with the number of steps that a recipe has planned, before it asks.
-	OnRecipeSteps func(count int)
 	// OnUnverified is called for each edit that is kept without being verified.
 	OnUnverified func()
 	// OnOutage is called if what the command edits did not work before it, on any of its nodes.
@@ -46,54 +46,48 @@ const (
 
 func (r Result) isSuccess() bool { return r == Changed || r == Unneeded }
 
-// A Scope selects the edits on which ktriage fix undo acts. An undo that finds no edit is [Unneeded].
-// With InEffect, one that is already undone counts as [Changed].
-type Scope string
-
-// The scopes.
-const (
-	Unfinished Scope = "unfinished"
-	InEffect   Scope = "in-effect"
-)
-
-// The hidden flags of ktriage fix with which a plan names an edit, and limits an undo to a Scope.
-const (
-	EditIDFlag = "plan-edit"
-	ScopeFlag  = "plan-scope"
-)
-
-// undoCommands returns the commands that undo the attempts at a step, the last attempt first.
+// undos returns what undoes the attempts at a step, the last attempt first. An undo that finds no edit is [Unneeded].
 // Each is looked for on this machine and then on the nodes, because ktriage fix revert needs no login for its own node.
-func (s Step) undoCommands(scope Scope) (commands []command.Args) {
+func (s Step) undos(scope edit.Scope) (undos []edit.Undo) {
+	file, isFile := s.Fix.Action.(*edit.File)
 	for _, id := range slices.Backward(s.EditIDs) {
-		undo := command.Args{"fix", "undo", id, "--" + ScopeFlag + "=" + string(scope)}
-		if s.Args.Has("allow-single-member") {
-			undo = undo.With("--allow-single-member")
-		}
-		commands = append(commands, undo)
-		if hosts := s.Args.Route().Hosts; len(hosts) > 0 {
-			commands = append(commands, undo.With(command.Route{Hosts: hosts}.Flags()...))
-		}
+		undos = append(undos, edit.Undo{ID: id, Scope: scope, SingleMember: isFile && file.SingleMember})
 	}
-	return commands
+	return undos
 }
 
-// SingleUndos returns a command for each edit and node that the plan may have changed, in the order of an undo.
-func (r *Record) SingleUndos() (commands []command.Args) {
+// places returns an undo once for this machine, and once for the step's hosts.
+func (s Step) places(undo edit.Undo) []command.Fix {
+	fixes := []command.Fix{{Action: &undo}}
+	if hosts := s.Fix.Route.Hosts; len(hosts) > 0 {
+		fixes = append(fixes, command.Fix{Action: &undo, Route: command.Route{SSH: true, Hosts: hosts}})
+	}
+	return fixes
+}
+
+func (s Step) undoFixes(scope edit.Scope) (fixes []command.Fix) {
+	for _, undo := range s.undos(scope) {
+		fixes = append(fixes, s.places(undo)...)
+	}
+	return fixes
+}
+
+// SingleUndos returns an undo for each edit and node that the plan may have changed, in the order in which to run them.
+func (r *Record) SingleUndos() (fixes []command.Fix) {
 	for _, step := range slices.Backward(r.Steps) {
 		if !step.needsUndo() {
 			continue
 		}
-		hosts := step.Args.Route().Hosts
+		hosts := step.Fix.Route.Hosts
 		for _, id := range slices.Backward(step.EditIDs) {
-			undo := command.Args{"fix", "undo", id}
+			undo := &edit.Undo{ID: id}
 			if len(hosts) == 0 {
-				commands = append(commands, undo)
+				fixes = append(fixes, command.Fix{Action: undo})
 			}
 			for _, host := range hosts {
-				commands = append(commands, undo.With("--ssh="+host))
+				fixes = append(fixes, command.Fix{Action: undo, Route: command.Route{SSH: true, Hosts: []string{host}}})
 			}
 		}
 	}
-	return commands
+	return fixes
 }

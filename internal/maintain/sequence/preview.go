@@ -3,8 +3,8 @@ package sequence
 import (
 	"context"
 	"errors"
-	"strings"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
 
@@ -31,14 +31,13 @@ var errEditMissing = errors.New("its edit is in no journal that this run can rea
 func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
 	r.unseen = map[int]bool{}
-	r.recipeSteps = map[int]int{}
 	for i, step := range record.Steps {
 		if step.State == Done {
 			continue
 		}
-		preview := r.dryRun(ctx, i, step, step.undoCommands(Unfinished))
+		preview := r.dryRun(ctx, i, step, step.undoFixes(edit.Unfinished))
 		if preview.IsUnneeded {
-			preview = r.dryRun(ctx, i, step, []command.Args{step.Command()})
+			preview = r.dryRun(ctx, i, step, []command.Fix{step.Next()})
 		} else {
 			preview.Restores = true
 		}
@@ -60,7 +59,7 @@ func (r *Runner) PreviewUndo(ctx context.Context, record *Record) ([]Preview, er
 		if !step.needsUndo() {
 			continue
 		}
-		preview := r.dryRun(ctx, i, step, step.undoCommands(InEffect))
+		preview := r.dryRun(ctx, i, step, step.undoFixes(edit.InEffect))
 		if preview.IsUnneeded && step.HasChanged {
 			preview = Preview{Step: i, Obstacle: errEditMissing}
 		}
@@ -80,51 +79,20 @@ func firstNeeded(previews []Preview) (found bool, obstacle error) {
 }
 
 // dryRun stops at the first command that would change something, because the others depend on that.
-func (r *Runner) dryRun(ctx context.Context, i int, step Step, commands []command.Args) Preview {
-	for _, args := range commands {
-		var out strings.Builder
-		call := Call{Args: args.With("--dry-run"), Stdout: &out, Proxy: declining{}}
-		call.OnRecipeSteps = func(count int) { r.recipeSteps[i] = count }
-		result, err := r.Engine(ctx, call)
+func (r *Runner) dryRun(ctx context.Context, i int, step Step, fixes []command.Fix) Preview {
+	for _, fix := range fixes {
+		p := &previewer{consent: consent{}}
+		result, err := r.Engine(ctx, Call{Fix: fix, DryRun: true, Stdout: &p.output, Operator: p})
 		if result = step.judge(result); !result.isSuccess() {
 			return Preview{Step: i, Obstacle: err}
 		}
 		if result == Changed {
-			r.shown.add(out.String())
-			return Preview{Step: i, Text: out.String()}
+			if r.confirmed == nil {
+				r.confirmed = map[int]consent{}
+			}
+			r.confirmed[i] = p.consent
+			return Preview{Step: i, Text: p.output.String()}
 		}
 	}
 	return Preview{Step: i, IsUnneeded: true}
-}
-
-// declining answers for a dry run, which should ask nothing.
-type declining struct{}
-
-func (declining) Confirm(context.Context) bool        { return false }
-func (declining) Decide(context.Context, string) bool { return false }
-
-// shownLines are the lines of files and objects that the previews have shown as removed or added.
-type shownLines map[string]bool
-
-func (s *shownLines) add(preview string) {
-	if *s == nil {
-		*s = shownLines{}
-	}
-	for line := range strings.Lines(preview) {
-		if strings.HasPrefix(line, "-") || strings.HasPrefix(line, "+") {
-			(*s)[line[1:]] = true
-		}
-	}
-}
-
-// cover reports whether a diff removes only what the operator has seen. Added lines are not compared: they follow from the
-// command, and can differ each time, as a new certificate does.
-func (s shownLines) cover(preview string) bool {
-	for line := range strings.Lines(preview) {
-		isFileName := strings.HasPrefix(line, "--- ")
-		if removed, isRemoved := strings.CutPrefix(line, "-"); isRemoved && !isFileName && !s[removed] {
-			return false
-		}
-	}
-	return true
 }

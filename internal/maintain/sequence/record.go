@@ -1,6 +1,7 @@
-// Package sequence applies a plan: a list of ktriage fix commands that the operator has confirmed as a whole.
+// Package sequence applies a plan: a list of changes that the operator has confirmed as a whole. Each change is bound to
+// what its preview showed, and the operator is asked again if that differs by the time that it is made.
 //
-// It changes nothing itself. Each command runs in the engine for edits or for recipes, with that engine's guards, verification
+// It changes nothing itself. Each change is made in the engine for edits or for recipes, with that engine's guards, verification
 // and journal. This package only records how far the plan got. It saves the ID of an edit before the edit starts, so that a plan
 // can be resumed or undone wherever it was killed.
 package sequence
@@ -15,7 +16,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // A Stage is how far a plan got.
@@ -94,9 +94,8 @@ func (r *Record) IsFor(c Cluster) bool {
 type Step struct {
 	// Remedy is the report's step that the command belongs to.
 	Remedy report.Remedy `json:"remedy"`
-	// Args lack the flags that select the cluster.
-	Args  command.Args `json:"args"`
-	State State        `json:"state"`
+	Fix    StoredFix     `json:"args"`
+	State  State         `json:"state"`
 	// EditIDs has one ID for each attempt at an edit. An attempt that changed nothing is in no journal.
 	EditIDs []string `json:"editIDs,omitempty"`
 	// HasChanged says that a command of the step has succeeded with a change, so an undo has to find its edit.
@@ -109,23 +108,20 @@ type Step struct {
 	WasDown bool `json:"wasDown,omitempty"`
 }
 
-// StepsOf returns the steps of a repair's plan. connection is the one with which the report was made.
-func StepsOf(repair report.Repair, connection command.Connection) (steps []Step) {
+// StepsOf returns the steps of a repair's plan, for the cluster with an ID.
+func StepsOf(repair report.Repair, clusterID string) (steps []Step) {
 	for _, remedy := range repair.Planned() {
-		for _, args := range remedy.FixCommands() {
-			steps = append(steps, Step{Remedy: remedy, Args: connection.Strip(args), State: Pending})
+		for _, fix := range remedy.Fixes {
+			steps = append(steps, Step{Remedy: remedy, Fix: StoredFix{fix.Bound(clusterID)}, State: Pending})
 		}
 	}
 	return steps
 }
 
 // IsRecipe reports whether the step runs a recipe, which no command undoes.
-func (s Step) IsRecipe() bool { return RunsRecipe(s.Args) }
-
-// RunsRecipe reports whether a command starts or resumes a recipe.
-func RunsRecipe(args command.Args) bool {
-	_, found := remediate.Find(args[1])
-	return found || args.Is("apply")
+func (s Step) IsRecipe() bool {
+	_, isRecipe := s.Fix.Action.(*edit.Recipe)
+	return isRecipe
 }
 
 // needsUndo reports whether the step may have an edit that is in effect, and that an undo should take back.
@@ -133,13 +129,25 @@ func (s Step) needsUndo() bool {
 	if len(s.EditIDs) == 0 {
 		return false
 	}
-	runs := func(name string) bool { return s.Args.Is("fix", name) }
-	hasJournal := !slices.ContainsFunc(withoutUndo, runs) && s.Remedy.Undo != effect.Needless
+	hasJournal := leavesJournal(s.Fix.Action) && s.Remedy.Undo != effect.Needless
 	return s.State == Started || (s.State == Done && hasJournal)
 }
 
-// withoutUndo are the commands of ktriage fix that leave nothing for an undo once they have ended.
-var withoutUndo = []string{string(edit.RestartComponent), string(edit.Unit), "finalizers", edit.HelmHistoryCommand, edit.PruneCommand}
+// leavesJournal reports whether an action may leave something for an undo once it has ended.
+func leavesJournal(action edit.Action) bool {
+	switch a := action.(type) {
+	case *edit.File:
+		return a.Kind != edit.RestartComponent && a.Kind != edit.Unit
+	case *edit.Finalizers, *edit.HelmHistory, *edit.Pruning:
+		return false
+	}
+	return true
+}
+
+func deletesObject(action edit.Action) bool {
+	object, isObject := action.(*edit.Object)
+	return isObject && slices.Contains(object.Changes, edit.Change{Op: edit.Delete})
+}
 
 // judge decides about a command that has found its subject missing or partly changed. That is expected after an earlier
 // attempt, and of an object that is to be deleted. Otherwise the plan no longer fits the cluster.
@@ -147,7 +155,7 @@ func (s Step) judge(result Result) Result {
 	switch {
 	case result != Inapplicable:
 		return result
-	case s.State == Started, s.Args.Has("delete"):
+	case s.State == Started, deletesObject(s.Fix.Action):
 		return Unneeded
 	}
 	return Refused
@@ -156,7 +164,7 @@ func (s Step) judge(result Result) Result {
 // Route returns the ways into the cluster that the steps take.
 func (r *Record) Route() (route command.Route) {
 	for _, step := range r.Steps {
-		route = route.Join(step.Args.Route())
+		route = route.Join(step.Fix.Route)
 	}
 	return route
 }

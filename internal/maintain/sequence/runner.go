@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/command"
 )
 
@@ -20,7 +21,7 @@ type Operator interface {
 	// printed before a question or a failure.
 	Show(text string)
 	// Reconfirm asks again, because a step would do something that the plan's preview has not shown.
-	Reconfirm(ctx context.Context, preview string) bool
+	Reconfirm(ctx context.Context, preview string, d Difference) bool
 	// Decide asks whether to take a risk, such as going on after an edit that was not verified.
 	Decide(ctx context.Context, question string) bool
 }
@@ -37,13 +38,11 @@ type Runner struct {
 	// ContinueUnverified goes on to other nodes after an edit that was not verified, without a question.
 	ContinueUnverified bool
 
-	shown shownLines
+	// confirmed has what the plan's preview has shown, by the index of the step. written has what the steps have changed since.
+	confirmed map[int]consent
+	written   consent
 	// unseen has the indexes of the steps whose change the preview has not shown.
 	unseen map[int]bool
-	// recipeSteps has the length of each recipe's own plan in the preview, by the index of its step.
-	recipeSteps map[int]int
-	// hasGrown says that the recipe which is about to run has more steps than it had in the preview.
-	hasGrown bool
 }
 
 // A StepError says why a plan has stopped at a step.
@@ -111,7 +110,8 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 
 // isDown reports whether a step edits only what does not work. It then has no working replica to break.
 func (r *Runner) isDown(ctx context.Context, step Step) (isDown bool) {
-	_, _, err := r.run(ctx, Call{Args: step.Command().With("--dry-run"), OnOutage: func() { isDown = true }})
+	p := &previewer{consent: consent{}}
+	_, err := r.Engine(ctx, Call{Fix: step.Next(), DryRun: true, Stdout: &p.output, Operator: p, OnOutage: func() { isDown = true }})
 	return isDown && err == nil
 }
 
@@ -139,18 +139,20 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 	step := &record.Steps[i]
 	r.Operator.Begin(record, i)
 	wasRestored := false
-	for _, args := range step.undoCommands(Unfinished) {
-		result, _, err := r.run(ctx, Call{Args: args})
+	for _, undo := range step.undoFixes(edit.Unfinished) {
+		result, _, err := r.run(ctx, i, Call{Fix: undo})
 		if !result.isSuccess() {
 			return result, fmt.Errorf("restore what the interrupted attempt has left: %w", err)
 		}
 		wasRestored = wasRestored || result == Changed
 	}
-	call := Call{Args: step.Command(), IsUnseen: r.unseen[i]}
+	if wasRestored {
+		r.confirmed[i].reverse()
+	}
+	call := Call{Fix: step.Next(), IsUnseen: r.unseen[i]}
 	call.OnUnverified = func() { step.Unverified = true }
 	step.WasDown = false
 	call.OnOutage = func() { step.WasDown = true }
-	call.OnRecipeSteps = func(count int) { r.hasGrown = !call.IsUnseen && count > r.recipeSteps[i] }
 	call.OnRecipePlan = func(file string) error {
 		step.RecipePlan = file
 		return r.Store.Save(record)
@@ -165,7 +167,7 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 		step.State = before.State
 		return Refused, err
 	}
-	result, output, err := r.run(ctx, call)
+	result, output, err := r.run(ctx, i, call)
 	if result == Inapplicable && wasRestored {
 		step.State = Reversed
 		return Refused, errOutdated
@@ -192,17 +194,13 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 	return result, nil
 }
 
-// Command returns what applies the step. It continues a recipe that has saved its plan. A recipe that was killed before that has changed nothing.
-func (s Step) Command() command.Args {
-	if _, err := os.Stat(s.RecipePlan); s.State != Started || err != nil {
-		return s.Args
+// Next returns what applies the step. It continues a recipe that has saved its plan. A recipe that was killed before that has changed nothing.
+func (s Step) Next() command.Fix {
+	recipe, isRecipe := s.Fix.Action.(*edit.Recipe)
+	if _, err := os.Stat(s.RecipePlan); !isRecipe || s.State != Started || err != nil {
+		return s.Fix.Fix
 	}
-	return command.Args{"apply", s.RecipePlan, "--resume"}.With(s.Args.Pick(selectingFlags...)...)
-}
-
-// selectingFlags are those with which a step itself can say which etcd it means, and how to reach that.
-var selectingFlags = []string{
-	"kubeconfig", "etcd-endpoints", "etcd-cacert", "etcd-cert", "etcd-key", "etcd-store", "etcd-via", "host-root",
+	return command.Fix{Action: &edit.Resumption{File: s.RecipePlan, Access: recipe.Access}, Route: command.Route{Exec: s.Fix.Route.Exec}}
 }
 
 // Undo takes back the edits of a plan, the last one first. Recipes stay in effect. It can be repeated after an interruption.
@@ -238,20 +236,21 @@ func (r *Runner) undoStep(ctx context.Context, record *Record, i int, onUnverifi
 	}
 	r.Operator.Begin(record, i)
 	var outputs, undoneHere string
-	for _, args := range step.undoCommands(InEffect) {
-		id := args[2]
-		if id == undoneHere && len(step.Remedy.Nodes) <= 1 { // no other node has it
-			continue
-		}
-		switch result, output, err := r.run(ctx, Call{Args: args, OnUnverified: onUnverified}); {
-		case result == Changed:
-			undoneHere = id
-			outputs += output
-		case result == Unneeded:
-		case undoneHere != "":
-			return Stopped, err
-		default:
-			return result, err
+	for _, undo := range step.undos(edit.InEffect) {
+		for _, fix := range step.places(undo) {
+			if undo.ID == undoneHere && len(step.Remedy.Nodes) <= 1 { // no other node has it
+				continue
+			}
+			switch result, output, err := r.run(ctx, i, Call{Fix: fix, OnUnverified: onUnverified}); {
+			case result == Changed:
+				undoneHere = undo.ID
+				outputs += output
+			case result == Unneeded:
+			case undoneHere != "":
+				return Stopped, err
+			default:
+				return result, err
+			}
 		}
 	}
 	if undoneHere == "" && step.HasChanged {
@@ -272,15 +271,18 @@ func (r *Runner) Keep(ctx context.Context, record *Record) (outputs string, err 
 		if step.State != Started && record.Stage != Undoing {
 			continue
 		}
-		for _, args := range step.undoCommands(Unfinished) {
-			switch result, output, err := r.run(ctx, Call{Args: args.With("--keep")}); {
-			case result == Changed:
-				outputs += output
-			case result == Unneeded:
-			case args.Has("ssh"):
-				outputs += fmt.Sprintf("edit %s may still be unfinished on a node: %v\n", args[2], err)
-			default:
-				return outputs, &StepError{Step: i, Result: result, Err: err}
+		for _, undo := range step.undos(edit.Unfinished) {
+			undo.Keep = true
+			for _, fix := range step.places(undo) {
+				switch result, output, err := r.run(ctx, i, Call{Fix: fix}); {
+				case result == Changed:
+					outputs += output
+				case result == Unneeded:
+				case fix.Route.SSH:
+					outputs += fmt.Sprintf("edit %s may still be unfinished on a node: %v\n", undo.ID, err)
+				default:
+					return outputs, &StepError{Step: i, Result: result, Err: err}
+				}
 			}
 		}
 	}
@@ -289,11 +291,14 @@ func (r *Runner) Keep(ctx context.Context, record *Record) (outputs string, err 
 }
 
 // run returns what the command has printed, apart from its previews.
-func (r *Runner) run(ctx context.Context, call Call) (Result, string, error) {
-	p := &proxy{runner: r, isUnseen: call.IsUnseen}
-	r.hasGrown = false
-	call.Stdout = &p.unconfirmed
-	call.Proxy = p
+func (r *Runner) run(ctx context.Context, step int, call Call) (Result, string, error) {
+	if r.written == nil {
+		r.written = consent{}
+	}
+	_, isRecipe := call.Action.(*edit.Recipe)
+	d := &deputy{runner: r, step: step, isUnseen: call.IsUnseen, isRecipe: isRecipe}
+	call.Stdout = &d.output
+	call.Operator = d
 	result, err := r.Engine(ctx, call)
-	return result, p.output(), err
+	return result, d.output.String(), err
 }

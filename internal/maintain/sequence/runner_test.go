@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
@@ -19,10 +21,11 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
-// A world has named values, which the real transaction engine edits with "fix object NAME VALUE".
+// A world has named values, which the real transaction engine edits with the action of [set].
 type world struct {
 	t       *testing.T
 	values  map[string]string
+	uids    map[string]string
 	edits   journal.Dir
 	store   Store
 	cluster Cluster
@@ -33,7 +36,7 @@ type world struct {
 	// killAfter counts down at each point where a process can die. The world is killed when it reaches 0.
 	killAfter int
 	// asked has the questions after the plan's own, and agrees is the answer to each.
-	asked  []string
+	asked  []Difference
 	agrees bool
 }
 
@@ -81,7 +84,9 @@ func (e valueEdit) State(context.Context) (txn.State, error) {
 
 func (e valueEdit) Preview(_ context.Context, d txn.Direction) (txn.Preview, error) {
 	line := func(value string) []byte { return []byte(e.name + "=" + value + "\n") }
-	return txn.Preview{Diff: txn.Diff(e.name, line(e.values[e.name]), e.name, line(e.content(d)))}, nil
+	p := txn.Preview{Diff: txn.Diff(e.name, line(e.values[e.name]), e.name, line(e.content(d)))}
+	p.Binding.Add(e.name, e.uids[e.name], line(e.values[e.name]), line(e.content(d)))
+	return p, nil
 }
 
 func (e valueEdit) Write(_ context.Context, d txn.Direction) error {
@@ -110,13 +115,17 @@ func (e valueEdit) Hold(context.Context, txn.Direction) error {
 
 func (w *world) engine(ctx context.Context, call Call) (Result, error) {
 	w.mayDie()
-	c := console.Console{Stdout: call.Stdout, Stderr: new(strings.Builder), Now: time.Now, Proxy: call.Proxy}
-	runner := txn.Runner{Console: c, Journal: w.edits, Confirm: c.Confirm, DryRun: call.Args.Has("dry-run"), ID: call.EditID}
+	c := console.Console{Stdout: call.Stdout, Stderr: new(strings.Builder), Now: time.Now}
+	runner := txn.Runner{Console: c, Journal: w.edits, Show: call.Operator.Show, Confirm: call.Operator.Confirm, DryRun: call.DryRun, ID: call.EditID}
 	var err error
-	if call.Args.Is("fix", "undo") {
-		err = w.undo(ctx, runner, call.Args)
-	} else {
-		name, value := call.Args[2], call.Args[3]
+	switch action := call.Action.(type) {
+	case *edit.Undo:
+		err = w.undo(ctx, runner, action)
+	case *edit.Object:
+		name, value := action.Name, action.Changes[0].Value
+		if action.Changes[0].Op == edit.RollBack {
+			value = map[string]string{"old": "new", "new": "old"}[w.values[name]]
+		}
 		item := journal.Item{Name: name, Before: []byte(w.values[name]), After: value}
 		err = runner.Run(ctx, &journal.Entry{Target: name, Items: []journal.Item{item}}, valueEdit{w, name, w.values[name], value})
 	}
@@ -134,16 +143,16 @@ func (w *world) engine(ctx context.Context, call Call) (Result, error) {
 	return Refused, err
 }
 
-func (w *world) undo(ctx context.Context, runner txn.Runner, args command.Args) error {
+func (w *world) undo(ctx context.Context, runner txn.Runner, undo *edit.Undo) error {
 	entries, _ := w.edits.Entries()
 	for _, e := range entries {
 		item := e.Items[0]
 		switch {
-		case e.ID != args[2], !e.Stage.Unfinished() && args[3] == "--"+ScopeFlag+"="+string(Unfinished):
+		case e.ID != undo.ID, !e.Stage.Unfinished() && undo.Scope == edit.Unfinished:
 		case !e.Stage.InEffect():
 			return nil
 		default:
-			runner.ObeysHold = args[3] == "--"+ScopeFlag+"="+string(Unfinished)
+			runner.ObeysHold = undo.Scope == edit.Unfinished
 			return runner.Undo(ctx, e, valueEdit{w, item.Name, string(item.Before), item.After})
 		}
 	}
@@ -154,13 +163,13 @@ func (w *world) Show(string)              {}
 func (w *world) Begin(*Record, int)       { w.mayDie() }
 func (w *world) End(*Record, int, string) { w.mayDie() }
 
-func (w *world) Reconfirm(_ context.Context, preview string) bool {
-	w.asked = append(w.asked, preview)
+func (w *world) Reconfirm(_ context.Context, _ string, d Difference) bool {
+	w.asked = append(w.asked, d)
 	return w.agrees
 }
 
-func (w *world) Decide(_ context.Context, question string) bool {
-	w.asked = append(w.asked, question)
+func (w *world) Decide(context.Context, string) bool {
+	w.asked = append(w.asked, Same)
 	return w.agrees
 }
 
@@ -168,12 +177,22 @@ func (w *world) runner() *Runner {
 	return &Runner{Engine: w.engine, Store: w.store, Operator: w, Cluster: func() Cluster { return w.cluster }}
 }
 
+func decoded(args ...string) StoredFix {
+	fix, err := command.DecodeFix(append(command.Args{"fix"}, args...))
+	if err != nil {
+		panic(err)
+	}
+	return StoredFix{fix}
+}
+
+func set(name, value string) StoredFix { return decoded("object", "value/"+name, "--set", "v="+value) }
+
 // plan saves a new plan that sets each value to "new".
 func (w *world) plan() *Record {
 	record := &Record{ID: "abc123", Cluster: w.cluster, Stage: Applying}
 	for _, name := range []string{"a", "b", "c"} {
 		remedy := report.Remedy{Role: checks.Repair, Undo: effect.Journal}
-		record.Steps = append(record.Steps, Step{Remedy: remedy, Args: command.Args{"fix", "object", name, "new"}, State: Pending})
+		record.Steps = append(record.Steps, Step{Remedy: remedy, Fix: set(name, "new"), State: Pending})
 	}
 	unlock, err := w.store.Lock(record.ID)
 	w.must(err)
@@ -295,7 +314,7 @@ func TestChangeAfterThePreviewIsNotOverwritten(t *testing.T) {
 	w.must(err)
 	w.values["b"] = "somebody else's"
 	if err := runner.Apply(t.Context(), record); !errors.Is(err, txn.ErrNotConfirmed) || len(w.asked) != 1 {
-		t.Fatalf("got %v after the questions %q", err, w.asked)
+		t.Fatalf("got %v after the questions %v", err, w.asked)
 	}
 	w.want("new", "somebody else's", "old")
 }
@@ -331,7 +350,7 @@ func TestUnverifiedEditDoesNotReachAnotherNode(t *testing.T) {
 	}
 	w.must(w.store.Save(record))
 	if err := w.apply(); err == nil || len(w.asked) != 1 {
-		t.Fatalf("got %v after the questions %q", err, w.asked)
+		t.Fatalf("got %v after the questions %v", err, w.asked)
 	}
 	w.want("old", "new", "old")
 }
@@ -340,12 +359,12 @@ func TestInterruptedRecipeIsContinuedFromItsOwnPlan(t *testing.T) {
 	w := newWorld(t)
 	record := w.plan()
 	record.Steps = record.Steps[:1]
-	record.Steps[0].Args = command.Args{"fix", "etcd-nospace", "--etcd-store", "events", "--allow-down"}
+	record.Steps[0].Fix = decoded("etcd-nospace", "--etcd-store", "events", "--allow-down")
 	file := t.TempDir() + "/plan.json"
 	var got []string
 	runner := w.runner()
 	runner.Engine = func(_ context.Context, call Call) (Result, error) {
-		got = append(got, call.Args.String())
+		got = append(got, call.Args().String())
 		w.must(call.OnRecipePlan(file))
 		w.must(os.WriteFile(file, nil, 0o600))
 		return Stopped, errors.New("a member is down")
@@ -360,9 +379,9 @@ func TestInterruptedRecipeIsContinuedFromItsOwnPlan(t *testing.T) {
 func TestDamagedJournalIsRefused(t *testing.T) {
 	w := newWorld(t)
 	record := w.plan()
-	record.Steps[1].Args = command.Args{"serve"}
+	record.Steps[1].Fix.Action = foreignAction{"serve"}
 	w.must(w.store.Save(record))
-	if _, err := w.store.Find(record.ID); err == nil || !strings.Contains(err.Error(), "step 2 is not a command of ktriage fix") {
+	if _, err := w.store.Find(record.ID); err == nil || !strings.Contains(err.Error(), "ktriage serve is not a command of ktriage fix") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -383,27 +402,27 @@ func TestUndoFailsIfTheEditIsInNoJournal(t *testing.T) {
 
 func TestStepThatFindsNothingIsSkippedOnlyIfThatIsExpected(t *testing.T) {
 	for _, c := range []struct {
-		args    command.Args
+		fix     StoredFix
 		state   State
 		wantErr bool
 	}{
-		{command.Args{"fix", "revert", "123456"}, Pending, true},
-		{command.Args{"fix", "revert", "123456"}, Started, false},
-		{command.Args{"fix", "object", "a/b", "--delete"}, Pending, false},
+		{decoded("revert", "123456"), Pending, true},
+		{decoded("revert", "123456"), Started, false},
+		{decoded("object", "a/b", "--delete"), Pending, false},
 	} {
 		w := newWorld(t)
 		record := w.plan()
-		record.Steps = []Step{{Args: c.args, State: c.state}}
+		record.Steps = []Step{{Fix: c.fix, State: c.state}}
 		runner := w.runner()
 		runner.Engine = func(context.Context, Call) (Result, error) { return Inapplicable, errors.New("not found") }
 		if err := runner.Apply(t.Context(), record); (err != nil) != c.wantErr {
-			t.Errorf("%s when %s: got %v", c.args, c.state, err)
+			t.Errorf("%s when %s: got %v", c.fix.Args(), c.state, err)
 		}
 	}
 }
 
 func TestServerMayDifferOnlyAfterAnEditOfThisMachine(t *testing.T) {
-	step := Step{Remedy: report.Remedy{Place: effect.Node}, Args: command.Args{"fix", "revert", "123456"}, State: Pending}
+	step := Step{Remedy: report.Remedy{Place: effect.Node}, Fix: decoded("revert", "123456"), State: Pending}
 	record := Record{Cluster: Cluster{Context: "prod", Server: "old"}, Steps: []Step{step}}
 	if record.IsFor(Cluster{Context: "prod", Server: "new"}) {
 		t.Error("another server is accepted before any edit")
@@ -415,7 +434,7 @@ func TestServerMayDifferOnlyAfterAnEditOfThisMachine(t *testing.T) {
 }
 
 func TestFinishedRestartIsNotUndone(t *testing.T) {
-	restart := Step{Args: command.Args{"fix", "restart", "kubelet"}, State: Done, HasChanged: true, EditIDs: []string{"abc123-1"}}
+	restart := Step{Fix: decoded("restart", "kubelet"), State: Done, HasChanged: true, EditIDs: []string{"abc123-1"}}
 	if record := (Record{Steps: []Step{restart}}); record.CanUndo() {
 		t.Error("an undo would look for the restart's journal entry")
 	}
@@ -449,7 +468,7 @@ func TestRestoredStepThatNoLongerFitsEndsThePlan(t *testing.T) {
 	w.agrees = true
 	runner := w.runner()
 	runner.Engine = func(ctx context.Context, call Call) (Result, error) {
-		if call.Args.Is("fix", "undo") {
+		if _, isUndo := call.Action.(*edit.Undo); isUndo {
 			return w.engine(ctx, call)
 		}
 		return Inapplicable, errors.New("no change has that ID")
@@ -464,22 +483,76 @@ func TestRecipeThatHasGrownIsConfirmedAgain(t *testing.T) {
 	for members, wantQuestions := range map[int]int{1: 0, 3: 1} {
 		w := newWorld(t)
 		record := w.plan()
-		record.Steps = []Step{{Args: command.Args{"fix", "etcd-defrag"}, State: Pending}}
+		record.Steps = []Step{{Fix: decoded("etcd-defrag"), State: Pending}}
 		runner := w.runner()
 		runner.Engine = func(ctx context.Context, call Call) (Result, error) {
-			fmt.Fprintln(call.Stdout, "defragment")
-			if call.Args.Has("dry-run") {
-				call.OnRecipeSteps(1)
-			} else {
-				call.OnRecipeSteps(members)
-				call.Proxy.Confirm(ctx)
+			preview := txn.Shown{Text: "defragment\n", Binding: txn.Binding{"cp-0": {}}}
+			for i := 1; i < members && !call.DryRun; i++ {
+				preview.Binding[fmt.Sprint("cp-", i)] = txn.Delta{}
 			}
+			w.must(call.Operator.Show(preview))
+			call.Operator.Confirm(ctx)
 			return Changed, nil
 		}
 		_, err := runner.Preview(t.Context(), record)
 		w.must(errors.Join(err, runner.Apply(t.Context(), record)))
 		if len(w.asked) != wantQuestions {
-			t.Errorf("%d members: got the questions %q", members, w.asked)
+			t.Errorf("%d members: got the questions %v", members, w.asked)
 		}
+	}
+}
+
+func TestStepIsBoundToItsPreview(t *testing.T) {
+	rollBack := decoded("object", "value/a", "--roll-back")
+	for _, c := range []struct {
+		name      string
+		steps     []StoredFix
+		meanwhile func(*world)
+		want      []Difference
+		wantA     string
+	}{
+		{"nothing changes", []StoredFix{rollBack}, func(*world) {}, nil, "new"},
+		{"a colleague has rolled back", []StoredFix{rollBack}, func(w *world) { w.values["a"] = "new" }, []Difference{Overtaken}, "new"},
+		{"the object was created again", []StoredFix{rollBack}, func(w *world) { w.uids = map[string]string{"a": "2"} }, []Difference{Overtaken}, "old"},
+		{"another object has changed", []StoredFix{rollBack}, func(w *world) { w.values["b"] = "other" }, nil, "new"},
+		{"an earlier step has changed the line", []StoredFix{set("a", "first"), set("a", "second")}, func(*world) {}, []Difference{Unshown}, "first"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t)
+			runner, record := w.runner(), w.plan()
+			record.Steps = nil
+			for _, fix := range c.steps {
+				record.Steps = append(record.Steps, Step{Fix: fix, State: Pending})
+			}
+			_, err := runner.Preview(t.Context(), record)
+			w.must(err)
+			c.meanwhile(w)
+			err = runner.Apply(t.Context(), record)
+			if !slices.Equal(w.asked, c.want) || w.values["a"] != c.wantA || errors.Is(err, txn.ErrNotConfirmed) != (c.want != nil) {
+				t.Errorf("got the questions %v, the value %q and the error %v", w.asked, w.values["a"], err)
+			}
+		})
+	}
+}
+
+func TestStepWithUnknownFlagsCanStillBeUndone(t *testing.T) {
+	w := newWorld(t)
+	w.plan()
+	w.must(w.apply())
+	record := w.saved()
+	record.Steps[0].Fix.Action = foreignAction{"fix", "object", "value/a", "--set", "v=new", "--timeout=5m"}
+	w.must(w.store.Save(record))
+	w.must(w.takeBack())
+	w.want("old", "old", "old")
+}
+
+func TestResumeAsksOnlyOnce(t *testing.T) {
+	w := newWorld(t)
+	w.failAndHold()
+	w.held = nil
+	w.must(w.apply())
+	w.want("new", "new", "new")
+	if len(w.asked) > 0 {
+		t.Errorf("got the questions %v", w.asked)
 	}
 }

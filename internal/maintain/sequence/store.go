@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/report"
 )
 
 const version = 1
@@ -72,11 +71,8 @@ func (r *Record) validate(id string) error {
 	if r.Version != version || r.ID != id || len(r.Steps) == 0 {
 		return fmt.Errorf("not the journal of a plan, in version %d", version)
 	}
-	for i, step := range r.Steps {
-		asRemedy := report.Remedy{Role: step.Remedy.Role, Command: step.Args.String()}
-		if len(asRemedy.FixCommands()) != 1 {
-			return fmt.Errorf("step %d is not a command of ktriage fix", i+1)
-		}
+	if i := slices.IndexFunc(r.Steps, func(s Step) bool { return s.Fix.Action == nil }); i >= 0 {
+		return fmt.Errorf("step %d has no command", i+1)
 	}
 	return nil
 }

@@ -3,6 +3,8 @@ package txn
 import (
 	"context"
 	"fmt"
+
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // An Action is a change that replaces no content, such as an eviction. It has no journal entry and no undo.
@@ -13,6 +15,9 @@ type Action interface {
 	Do(context.Context) (result string, _ error)
 }
 
+// A Deletion is an Action that removes the objects which it has selected, and no others.
+type Deletion interface{ Selected() []types.UID }
+
 // Perform previews an action, asks, and does it.
 func (r Runner) Perform(ctx context.Context, a Action) error {
 	lines, err := a.Preview(ctx)
@@ -22,13 +27,17 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if err := r.checkHalt(ctx, Forward); err != nil {
 		return err
 	}
+	var preview Shown
 	for _, line := range lines {
-		if _, err := fmt.Fprintln(r.Console.Stdout, clean(line)); err != nil {
-			return err
+		preview.Text += clean(line) + "\n"
+	}
+	if deletion, ok := a.(Deletion); ok {
+		for _, uid := range deletion.Selected() {
+			preview.Binding.Add(string(uid), "", nil, nil)
 		}
 	}
-	if r.DryRun {
-		return nil
+	if err := r.show(preview); err != nil || r.DryRun {
+		return err
 	}
 	if err := r.confirm(ctx, Forward); err != nil {
 		return err

@@ -91,6 +91,7 @@ type Preview struct {
 	Notes []string // what restarts, and warnings
 	// Changes says that there is a change even if Diff is empty.
 	Changes bool
+	Binding Binding
 }
 
 // Errors that leave the target as it was.
@@ -138,6 +139,8 @@ type Runner struct {
 	Gate    Gate // may be nil
 	Console console.Console
 	Journal journal.Dir
+	// Show gets the preview. If it is nil, the preview is printed.
+	Show func(Shown) error
 	// Confirm asks the operator. Nil stands for yes.
 	Confirm func(context.Context) bool
 	DryRun  bool
@@ -324,7 +327,7 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			text += clean(line) + "\n"
 		}
 	}
-	if _, err := fmt.Fprint(r.Console.Stdout, text); err != nil || r.DryRun {
+	if err := r.show(Shown{Text: text, Binding: p.Binding}); err != nil || r.DryRun {
 		return nil, err
 	}
 	if err := r.confirm(ctx, d); err != nil {
@@ -346,6 +349,13 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 		}
 	}
 	return r.Journal.Lock(e.ID)
+}
+
+func (r Runner) show(preview Shown) error {
+	if r.Show == nil {
+		return Terminal{&r.Console}.Show(preview)
+	}
+	return r.Show(preview)
 }
 
 // checkHalt lets an operator take a change back while remediation is halted. The restore with which a plan resumes is halted.

@@ -81,7 +81,7 @@ func render(at command.Place, r checks.Remedy) (command.Line, bool) {
 		line, ok := at.Render(r.Command)
 		return line, ok && redact.Custom(line.Text) == line.Text
 	}
-	line, ok := at.Call(r.Action.Args())
+	line, ok := at.Call(r.Action)
 	return line, ok && !redact.HasStandIn(redact.Output(line.Text))
 }
 

@@ -15,7 +15,9 @@ import (
 var workstation = command.Place{
 	Away: true, Target: collectors.Target{Node: "cp-2"}, ControlPlane: []string{"cp-1", "cp-2"},
 	Connection: command.Connection{
-		Kube: []command.Flag{{Name: "context", Value: "prod"}}, Subcommands: map[string][]string{"certs": {"context"}},
+		Kube: []command.Flag{{Name: "context", Value: "prod"}}, Subcommands: func() map[string][]string {
+			return map[string][]string{"certs": {"context"}}
+		},
 	},
 }
 

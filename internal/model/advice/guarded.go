@@ -30,7 +30,7 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 	}
 	local := at
 	local.Connection = command.Connection{Plugin: at.Connection.Plugin} // the node's files select the cluster
-	line, isPrintable := local.Call(file.Args())
+	line, isPrintable := local.Call(file)
 	if !isPrintable || len(place.Nodes) == 0 || !runsAsKubeadmDoes(at, file, place.Nodes) {
 		return s
 	}
@@ -41,6 +41,7 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 	s.Place = place
 	s.Line.Text = line.Text
 	s.Line.Calls = line.Calls
+	s.Line.Fixes = line.Fixes
 	s.reach(at)
 	return s
 }

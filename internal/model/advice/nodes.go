@@ -62,8 +62,7 @@ func (s *Step) reach(at command.Place) {
 	if s.nodeEdit() == nil || len(nodes) == 0 {
 		return
 	}
-	args := s.nodeEdit().Args()
-	if edit.IsRevertCommand(args) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
+	if edit.IsRevertCommand(s.nodeEdit().Args()) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
 		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
 	} else {
@@ -77,7 +76,9 @@ func (s *Step) reach(at command.Place) {
 		hosts[i] = cmp.Or(at.Logins[n], n)
 	}
 	s.Place.SSHFlag = "--ssh=" + command.Quote(strings.Join(hosts, ","))
-	at.Flags = func(command.Call) []string { return []string{s.Place.SSHFlag} }
-	line, _ := at.Call(args)
-	s.Line.Text, s.Place.SSH = line.Text, true
+	at.Flags = func(command.Call) []string { return command.Route{Hosts: hosts}.Flags() }
+	line, _ := at.Call(s.nodeEdit())
+	s.Line.Text = line.Text
+	s.Line.Fixes = line.Fixes
+	s.Place.SSH = true
 }

@@ -10,9 +10,12 @@ import (
 // Args are the arguments of one run of ktriage, as the program gets them: without its name and without quotes.
 type Args []string
 
-// ParseArgs returns the arguments of each command in a line that only runs ktriage, once or several times joined by &&.
+// parseArgs returns the arguments of each command in a line that only runs ktriage, once or several times joined by &&.
 // It returns nil for any other line, such as one with a pipe or a variable.
-func ParseArgs(line string) []Args {
+func parseArgs(line string) []Args {
+	if !strings.HasPrefix(strings.TrimPrefix(line, "kubectl "), self+" ") {
+		return nil
+	}
 	file, err := syntax.NewParser().Parse(strings.NewReader(line), "")
 	if err != nil || len(file.Stmts) != 1 {
 		return nil
@@ -126,22 +129,6 @@ func (a Args) without(f Flag) Args {
 		}
 	}
 	return kept
-}
-
-// Strip removes the flags that the connection has added to a command.
-func (c Connection) Strip(args Args) Args {
-	for _, f := range slices.Concat(c.Kube, c.Etcd, c.Own, []Flag{{"baseline", c.Baseline}}) {
-		args = args.without(f)
-	}
-	return args
-}
-
-// Add adds the connection's flags to a command, as [Connection.Command] does to its text.
-func (c Connection) Add(args Args) Args {
-	if parsed := ParseArgs(c.Command(args.String())); len(parsed) == 1 {
-		return parsed[0]
-	}
-	return args
 }
 
 // Without returns the connection without one of ktriage's own flags.

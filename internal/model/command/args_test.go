@@ -1,14 +1,12 @@
-package command_test
+package command
 
 import (
 	"reflect"
 	"testing"
-
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 func TestParseArgsReadsOnlyPlainRunsOfKtriage(t *testing.T) {
-	for line, want := range map[string][]command.Args{
+	for line, want := range map[string][]Args{
 		"ktriage fix etcd-defrag":                     {{"fix", "etcd-defrag"}},
 		"kubectl ktriage fix object 'a[b]' --set=x=1": {{"fix", "object", "a[b]", "--set=x=1"}},
 		"ktriage fix a && ktriage fix b":              {{"fix", "a"}, {"fix", "b"}},
@@ -25,41 +23,21 @@ func TestParseArgsReadsOnlyPlainRunsOfKtriage(t *testing.T) {
 		"ktriage fix 'a":                              nil,
 		"":                                            nil,
 	} {
-		if got := command.ParseArgs(line); !reflect.DeepEqual(got, want) {
+		if got := parseArgs(line); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}
 }
 
 func TestArgsSurviveTheirPrintedForm(t *testing.T) {
-	want := command.Args{"fix", "", "it's", "''", "a && ktriage fix b", "$(id)", `"\`, "=x", "é*", "#"}
-	if got := command.ParseArgs(want.String()); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
+	want := Args{"fix", "", "it's", "''", "a && ktriage fix b", "$(id)", `"\`, "=x", "é*", "#"}
+	if got := parseArgs(want.String()); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
 		t.Errorf("%s: got %q", want, got)
 	}
 }
 
-func TestConnectionIsStrippedAndAddedAgain(t *testing.T) {
-	connection := command.Connection{
-		Kube:        []command.Flag{{Name: "context", Value: "my prod"}, {Name: "insecure-skip-tls-verify", Value: "true"}},
-		Plugin:      true,
-		Subcommands: map[string][]string{"fix": nil, "fix object": {"context", "insecure-skip-tls-verify"}},
-	}
-	bare := command.Args{"fix", "object", "node/a", "--delete"}
-	connected := bare.With("--context", "my prod", "--insecure-skip-tls-verify=true")
-	if got := connection.Add(bare); !reflect.DeepEqual(got, connected) {
-		t.Errorf("added: got %q", got)
-	}
-	if got := connection.Strip(connected); !reflect.DeepEqual(got, bare) {
-		t.Errorf("stripped: got %q", got)
-	}
-	own := bare.With("--context", "other")
-	if got := connection.Strip(own); !reflect.DeepEqual(got, own) {
-		t.Errorf("a step's own flag was stripped: got %q", got)
-	}
-}
-
 func TestRouteBeyondWhatIsAllowed(t *testing.T) {
-	routeOf := func(flags string) command.Route { return command.ParseArgs("ktriage fix " + flags)[0].Route() }
+	routeOf := func(flags string) Route { return parseArgs("ktriage fix " + flags)[0].Route() }
 	for _, c := range []struct{ needed, allowed, want string }{
 		{"", "", ""},
 		{"--ssh=a,b", "", "--ssh=a,b"},

@@ -38,8 +38,3 @@ func (a Args) needsClusterID() bool {
 	isEtcdAlone := slices.Contains(a.Pick("kubeconfig"), "/dev/null")
 	return len(a) > 1 && a.Is("fix") && !a.Is("fix", "undo") && !a.Has("from") && !a.Has(ClusterIDFlag) && !isEtcdAlone
 }
-
-// WithoutClusterID removes what [Bind] has added.
-func (a Args) WithoutClusterID() Args {
-	return slices.DeleteFunc(slices.Clone(a), func(arg string) bool { return isFlag(arg, ClusterIDFlag) })
-}

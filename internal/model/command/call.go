@@ -3,6 +3,8 @@ package command
 import (
 	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Call is one run of ktriage in a command: its arguments, each a shell word. A template writes it as the word
@@ -36,8 +38,9 @@ func (c Call) NeedsNode() bool {
 // NeedsEtcd reports whether the call connects to etcd.
 func (c Call) NeedsEtcd() bool { return c.Is("etcd") || strings.HasPrefix(c.Recipe(), "etcd-") }
 
-// Call renders a run of ktriage whose arguments are data. It returns false if one cannot be pasted safely.
-func (p Place) Call(args []string) (Line, bool) {
+// Call renders an action. It returns false if an argument cannot be pasted safely.
+func (p Place) Call(action edit.Action) (Line, bool) {
+	args := action.Args()
 	if slices.ContainsFunc(args, func(a string) bool { return !Printable(a) }) {
 		return Line{}, false
 	}
@@ -46,7 +49,18 @@ func (p Place) Call(args []string) (Line, bool) {
 	for i, a := range args {
 		c[i] = Quote(a)
 	}
-	return r.finish(r.call(c))
+	text := r.call(c)
+	if !r.Substitute {
+		r.Fixes = []Fix{{Action: edit.AsCommanded(action), Route: p.flags(c).Route()}}
+	}
+	return r.finish(text)
+}
+
+func (p Place) flags(c Call) Args {
+	if p.Flags == nil {
+		return nil
+	}
+	return p.Flags(c)
 }
 
 // call returns a run of ktriage, or what takes its place where ktriage cannot reach etcd.
@@ -59,8 +73,17 @@ func (r *renderer) call(c Call) string {
 		}
 	}
 	r.Calls, r.Local = append(r.Calls, c), r.Local || c.NeedsNode()
-	if r.Flags != nil {
-		c = slices.Concat(c, r.Flags(c))
+	words := slices.Clone(c)
+	for _, flag := range r.flags(c) {
+		words = append(words, quoteValue(flag))
 	}
-	return self + " " + strings.Join(c, " ")
+	return self + " " + strings.Join(words, " ")
+}
+
+// quoteValue quotes only the value of an argument such as --ssh=HOST.
+func quoteValue(arg string) string {
+	if name, value, found := strings.Cut(arg, "="); found {
+		return name + "=" + Quote(value)
+	}
+	return Quote(arg)
 }

@@ -58,7 +58,7 @@ type Place struct {
 	// Logins holds, by node, the destination that --ssh used. The default is the node's name.
 	Logins     map[string]string
 	Connection Connection
-	// Flags, if set, returns more arguments for a call of ktriage.
+	// Flags, if set, returns more arguments for a call of ktriage, unquoted.
 	Flags func(Call) []string
 }
 
@@ -78,6 +78,10 @@ type Line struct {
 	// Calls are its runs of ktriage. Substitute says that a distribution's own tool takes the place of one.
 	Calls      []Call
 	Substitute bool
+	// Fixes are the runs of ktriage fix that it consists of. They are nil if it does anything else.
+	Fixes []Fix
+	// Diagnosis is set if it is one run of ktriage doctor.
+	Diagnosis *Diagnosis
 	// Log is the program whose log it prints, and Status says that it shows whether a program runs.
 	Log    string
 	Status bool
@@ -108,11 +112,13 @@ func Words() []string { return slices.Sorted(maps.Keys(distro.Vocabulary)) }
 // cannot be made safe to paste. Other braces are left to the shell.
 func (p Place) Render(template string) (Line, bool) {
 	if store := p.value(etcdStore); store != "" {
-		p.Connection = p.Connection.forStore(store)
+		p.Connection = p.Connection.ForStore(store)
 		p.Target = entity.InStore(p.Target, store)
 	}
 	r := renderer{Place: p}
-	return r.finish(r.expand(template, false))
+	text := r.expand(template, false)
+	r.readRuns(text)
+	return r.finish(text)
 }
 
 func (r *renderer) finish(text string) (Line, bool) {

@@ -173,7 +173,9 @@ func TestNodeCommandsNeedNoAPIServer(t *testing.T) {
 func TestRecoveryIsOfferedOnlyForKubeadmStaticPods(t *testing.T) {
 	workstation := command.Connection{
 		Own: []command.Flag{{Name: "etcd-via", Value: "exec"}}, Plugin: true,
-		Subcommands: map[string][]string{"fix": {"etcd-via"}, "etcd": {"etcd-via"}},
+		Subcommands: func() map[string][]string {
+			return map[string][]string{"fix": {"etcd-via"}, "etcd": {"etcd-via"}}
+		},
 	}
 	for word, want := range map[string]string{
 		"{replace-member}": "ktriage fix etcd-member-replace", "{restore-runbook}": "ktriage etcd restore-runbook SNAPSHOT",

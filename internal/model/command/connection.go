@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -24,7 +25,8 @@ type Connection struct {
 	// Plugin says that ktriage is installed as "kubectl ktriage".
 	Plugin bool
 	// Subcommands lists the flags that each ktriage subcommand ("etcd status") accepts.
-	Subcommands map[string][]string
+	// It is called only when a command needs flags, because it is slow.
+	Subcommands func() map[string][]string
 }
 
 // Empty reports whether c changes no command.
@@ -159,8 +161,8 @@ func (c Connection) missing(args []string) (text string, words int) {
 		flags = c.Kube
 	case !has("from") && !has("node"): // these two read no cluster
 		var accepted []string
-		for n := 2; n <= len(args); n++ {
-			names, ok := c.Subcommands[strings.Join(args[1:n], " ")]
+		for n := 2; n <= len(args) && c.Subcommands != nil; n++ {
+			names, ok := c.Subcommands()[strings.Join(args[1:n], " ")]
 			if !ok {
 				break
 			}
@@ -186,3 +188,20 @@ func (c Connection) missing(args []string) (text string, words int) {
 
 // RunsElsewhere reports whether the words before a command in a hint send it to a node or a container.
 func RunsElsewhere(before string) bool { return elsewhere().MatchString(before) }
+
+// WithoutCredentials removes user information and queries from a list of URLs.
+func WithoutCredentials(list string) string {
+	if !strings.ContainsAny(list, "@?") {
+		return list
+	}
+	urls := strings.Split(list, ",")
+	for i, s := range urls {
+		u, err := url.Parse(s)
+		if err != nil || u.Host == "" {
+			return "URL" // which part is the credential is unclear
+		}
+		u.User, u.RawQuery = nil, ""
+		urls[i] = u.String()
+	}
+	return strings.Join(urls, ",")
+}

@@ -10,8 +10,10 @@ import (
 var prod = command.Connection{
 	Kube: []command.Flag{{Name: "context", Value: "my prod"}},
 	Etcd: []command.Flag{{Name: "etcd-endpoints", Value: "https://a:2379"}},
-	Subcommands: map[string][]string{
-		"explain": nil, "etcd": nil, "doctor": {"context"}, "etcd status": {"context", "etcd-endpoints"},
+	Subcommands: func() map[string][]string {
+		return map[string][]string{
+			"explain": nil, "etcd": nil, "doctor": {"context"}, "etcd status": {"context", "etcd-endpoints"},
+		}
 	},
 }
 

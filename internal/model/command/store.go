@@ -12,8 +12,8 @@ func (c Connection) store() string {
 	return ""
 }
 
-// forStore returns the connection to a separate etcd, without the flags that lead to the main one.
-func (c Connection) forStore(store string) Connection {
+// ForStore returns the connection to a separate etcd, without the flags that lead to the main one.
+func (c Connection) ForStore(store string) Connection {
 	routes := func(f Flag) bool { return f.Name == "etcd-endpoints" || f.Name == "etcd-via" || f.Name == etcdStore }
 	c.Etcd = slices.DeleteFunc(slices.Clone(c.Etcd), routes)
 	c.Own = append(slices.DeleteFunc(slices.Clone(c.Own), routes), Flag{etcdStore, store})

@@ -28,8 +28,6 @@ type Console struct {
 	Relayed bool
 	// Cluster, if set, names the cluster that a confirmation is about.
 	Cluster string
-	// Proxy, if set, answers the questions in place of the user.
-	Proxy Proxy
 }
 
 // notePrefix is how programs, and the near end of --ssh, recognise a note.

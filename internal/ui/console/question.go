@@ -7,19 +7,8 @@ import (
 	"strings"
 )
 
-// A Proxy answers the questions of a command that runs as a step of a plan, which the user has confirmed as a whole.
-type Proxy interface {
-	// Confirm is asked after the command has printed its preview.
-	Confirm(context.Context) bool
-	// Decide is asked any other question.
-	Decide(ctx context.Context, question string) bool
-}
-
 // Confirm asks the user to type yes after a preview. An interrupt counts as no.
 func (c *Console) Confirm(ctx context.Context) bool {
-	if c.Proxy != nil {
-		return c.Proxy.Confirm(ctx)
-	}
 	prompt := "type yes to do this: "
 	if c.Cluster != "" {
 		prompt = "the cluster is " + c.Cluster + "; " + prompt
@@ -29,9 +18,6 @@ func (c *Console) Confirm(ctx context.Context) bool {
 
 // Decide asks the user to answer a question by typing yes. An interrupt counts as no.
 func (c *Console) Decide(ctx context.Context, question string) bool {
-	if c.Proxy != nil {
-		return c.Proxy.Decide(ctx, question)
-	}
 	c.Note("%s", question)
 	return c.Confirm(ctx)
 }

@@ -1,16 +1,18 @@
-package cli
+package fix
 
 import (
 	"context"
 	"testing"
 
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // answering is a plan that was confirmed, and gives one answer to any other question.
 type answering bool
 
+func (answering) Show(txn.Shown) error                  { return nil }
 func (answering) Confirm(context.Context) bool          { return true }
 func (a answering) Decide(context.Context, string) bool { return bool(a) }
 
@@ -18,7 +20,7 @@ func TestARiskyRollbackNeedsAPerson(t *testing.T) {
 	for _, tt := range []struct {
 		name        string
 		yes, dryRun bool
-		plan        console.Proxy
+		plan        txn.Operator
 		isRefused   bool
 	}{
 		{name: "the edit's own question follows"},
@@ -27,11 +29,8 @@ func TestARiskyRollbackNeedsAPerson(t *testing.T) {
 		{name: "a plan without an answer", plan: answering(false), isRefused: true},
 		{name: "a plan whose operator agrees", plan: answering(true)},
 	} {
-		a := &app{Env: new(run.Env)}
-		a.Proxy, a.step.Proxy = tt.plan, tt.plan
-		var f editFlags
-		f.yes, f.dryRun = tt.yes, tt.dryRun
-		if err := a.acceptRisk(t.Context(), &f, "web:2 may have run"); (err != nil) != tt.isRefused {
+		x := &Fixer{Env: new(run.Env), Options: Options{Yes: tt.yes, DryRun: tt.dryRun}, step: sequence.Call{Operator: tt.plan}}
+		if err := x.acceptRisk(t.Context(), "web:2 may have run"); (err != nil) != tt.isRefused {
 			t.Errorf("%s: got %v, want refused=%t", tt.name, err, tt.isRefused)
 		}
 	}

@@ -1,0 +1,174 @@
+package cli
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fix"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate"
+)
+
+// recipeExamples has some flags for the example in each recipe's help.
+var recipeExamples = map[edit.RecipeID]string{
+	edit.Defragment:       "--rule 'fragmentation > 0.3' --max-stall 10s",
+	edit.Compact:          "--keep 30m",
+	edit.EndNoSpace:       "--file /backup/before.db",
+	edit.Disarm:           "--etcd-via exec",
+	edit.SaveSnapshot:     "--file /backup/etcd.db",
+	edit.MoveLeader:       "--to cp-2",
+	edit.ReplaceMember:    "--ssh=cp-2 --file /backup/before.db",
+	edit.RemoveMember:     "--members cp-3 --etcd-via exec",
+	edit.OpenWebhook:      "--objects validatingwebhookconfiguration/policy",
+	edit.RemoveAPIService: "--objects apiservice/v1beta1.metrics.k8s.io",
+	edit.PruneEvents:      "--older-than 10m --reasons BackOff",
+	edit.RestartLeader:    "--objects lease/kube-scheduler",
+}
+
+// recipeGroup is the cobra group of the subcommands of fix and plan that are recipes.
+const recipeGroup = "recipes"
+
+func isRecipe(cmd *cobra.Command) bool { return cmd.GroupID == recipeGroup }
+
+// addRecipes gives fix or plan a subcommand for each recipe. complete adds the flags and the work of that parent.
+func addRecipes(parent *cobra.Command, complete func(*cobra.Command, *editFlags) *cobra.Command) {
+	parent.AddGroup(&cobra.Group{ID: recipeGroup})
+	for _, r := range remediate.Recipes {
+		call := r.ID
+		if r == &remediate.MemberRemove {
+			call += " --members cp-3" // required
+		}
+		cmd := &cobra.Command{
+			Use:     r.ID,
+			GroupID: recipeGroup,
+			Short:   r.Title,
+			Long:    r.ID + ": " + r.Title + ".\n\n" + r.Doc,
+			Example: "  ktriage fix " + call + " --dry-run\n" +
+				"  ktriage fix " + r.ID + " " + recipeExamples[edit.RecipeID(r.ID)] + "\n" +
+				"  ktriage plan " + call + " -o plan.json\n" +
+				"  ktriage apply plan.json",
+		}
+		f := new(editFlags)
+		f.addReach(cmd.Flags())
+		f.addVerbose(cmd.Flags())
+		f.addPreview(cmd.Flags())
+		parent.AddCommand(complete(cmd, f))
+	}
+}
+
+// addRecipeOptions adds the flags of all recipes to fix or plan, so that they may precede the recipe's name. Only those that are named are shown.
+func addRecipeOptions(fs *pflag.FlagSet, options *edit.RecipeOptions, shown ...string) {
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
+	options.AddFlags(own)
+	own.VisitAll(func(flag *pflag.Flag) {
+		flag.Hidden = !slices.Contains(shown, flag.Name)
+		flag.Annotations = map[string][]string{notASetting: {"true"}, ofRecipe: {"true"}}
+	})
+	fs.AddFlagSet(own)
+}
+
+// ofRecipe marks the flags of [addRecipeOptions].
+const ofRecipe = "ktriage.dev/of-recipe"
+
+// noSuchRecipe is the error for the arguments of fix or plan that name no subcommand.
+func noSuchRecipe(args []string) error {
+	var ids []string
+	for _, r := range remediate.Recipes {
+		ids = append(ids, r.ID)
+	}
+	err := usererr.Usagef("expected one recipe, got %d arguments", len(args))
+	if len(args) == 1 {
+		err = usererr.Usagef("there is no recipe %q", args[0])
+	}
+	return usererr.Hint(err, "the recipes are "+strings.Join(ids, ", "))
+}
+
+// fixRecipe completes the subcommand of fix for a recipe.
+func (a *app) fixRecipe(cmd *cobra.Command, f *editFlags) *cobra.Command {
+	f.addConsent(cmd.Flags())
+	if edit.RecipeID(cmd.Name()) == edit.ReplaceMember {
+		cmd.Flags().StringSliceVar(&f.hosts, "ssh", nil, "run on this `host`, the member's node, with ssh and sudo -n")
+		f.addPeer(cmd.Flags())
+	}
+	return a.withRun(cmd, f, func(action edit.Action) error {
+		if len(f.hosts) > 0 {
+			if name := changedFlag(cmd, staysHere); name != "" {
+				return usererr.Usagef("--%s cannot be used with --ssh, because the node's own files select the cluster", name)
+			}
+			if cmd.Flags().Changed("etcd-endpoints") {
+				action.(*edit.Recipe).Access.Endpoints = f.source.Etcd.Endpoints
+			}
+		}
+		return a.offeringExec(cmd, f, func(x *fix.Fixer) error { return x.Apply(cmd.Context(), action, f.hosts) })
+	})
+}
+
+// staysHere reports whether a flag of a recipe would mean nothing on the host of --ssh.
+func staysHere(flag *pflag.Flag) bool {
+	isOfAction := flag.Annotations[notASetting] != nil
+	others := []string{"ssh", "kubeconfig", "context", command.ClusterIDFlag, "yes", "dry-run", "verbose", "etcd-endpoints"}
+	return !isOfAction && !slices.Contains(others, flag.Name)
+}
+
+// offeringExec runs a recipe. If etcd can only be reached through its pods, it offers that route on a terminal, and otherwise
+// names the command that takes it.
+func (a *app) offeringExec(cmd *cobra.Command, f *editFlags, run func(*fix.Fixer) error) error {
+	err := run(a.fixer(cmd, f))
+	needsExec, found := errors.AsType[*maintain.NeedsExec](err)
+	if !found {
+		return err
+	}
+	if a.isInteractive() && !f.Yes {
+		a.Note("%v", needsExec)
+		if a.Ask(cmd.Context(), "Run etcdctl in etcd's pods instead (--etcd-via exec)?") {
+			if err := cmd.Flags().Set("etcd-via", "exec"); err != nil {
+				return err
+			}
+			a.connect(cmd)
+			return run(a.fixer(cmd, f))
+		}
+	}
+	return fix.HintAtExec(needsExec, a.Connection.Command(sameCommand(cmd).With(command.Route{Exec: true}.Flags()...).String()))
+}
+
+// sameCommand returns the arguments of a recipe's command, without the flags of the connection and without credentials.
+func sameCommand(cmd *cobra.Command) command.Args {
+	args := command.Args{cmd.Parent().Name(), cmd.Name()}
+	omitted := slices.Concat(inheritedKube, inheritedEtcd, inheritedOwn, []string{"etcd-password"})
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if !slices.Contains(omitted, flag.Name) {
+			args = args.With(asArgument(flag))
+		}
+	})
+	return args
+}
+
+func asArgument(flag *pflag.Flag) string {
+	value := flag.Value.String()
+	if list, isList := flag.Value.(pflag.SliceValue); isList {
+		value = strings.Join(list.GetSlice(), ",")
+	}
+	if flag.NoOptDefVal == value {
+		return "--" + flag.Name
+	}
+	return "--" + flag.Name + "=" + value
+}
+
+// suggestingChecks returns a row for each check that has the recipe as a remedy.
+func suggestingChecks(id string) (rows []string) {
+	for _, c := range suite.All() {
+		if slices.ContainsFunc(c.Remedies, func(r checks.Remedy) bool { return r.Recipe == id }) {
+			rows = append(rows, "  "+string(c.ID))
+		}
+	}
+	return rows
+}

@@ -1,0 +1,100 @@
+package fix
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain/admincert"
+	"github.com/ktriage/ktriage/internal/maintain/kubeletcert"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+const kubeadmPKI = "/etc/kubernetes/pki"
+
+var errSeveralHosts = usererr.Usagef("expected at most one host for --ssh")
+
+func (x *Fixer) renewAdminCertificate(ctx context.Context, renewal *edit.AdminRenewal) error {
+	if len(x.hosts) > 1 {
+		return errSeveralHosts
+	}
+	sign := func(ctx context.Context, der []byte) ([]byte, error) {
+		if len(x.hosts) == 0 {
+			return admincert.Sign(kubeadmPKI, der, x.Now())
+		}
+		return askOverSSH(ctx, x.hosts[0], edit.AdminCertificate, "--sign="+base64.StdEncoding.EncodeToString(der))
+	}
+	if renewal.ToSign != nil {
+		der, err := sign(ctx, renewal.ToSign)
+		fmt.Fprintln(x.Stdout, base64.StdEncoding.EncodeToString(der))
+		return err
+	}
+	if _, err := x.SelectCluster(ctx); err != nil {
+		return err
+	}
+	x.api = nil // only the user's own file changes
+	user, err := currentUser(&x.Source.Kube)
+	if err != nil {
+		return err
+	}
+	return x.runner("").Perform(ctx, &admincert.Renewal{User: user, Sign: sign})
+}
+
+func currentUser(kube *run.Kubeconfig) (*clientcmdapi.AuthInfo, error) {
+	config, err := kube.ToRawKubeConfigLoader().RawConfig()
+	if err != nil {
+		return nil, err
+	}
+	current := cmp.Or(config.Contexts[cmp.Or(kube.Overrides.CurrentContext, config.CurrentContext)], clientcmdapi.NewContext())
+	user := config.AuthInfos[cmp.Or(kube.Overrides.Context.AuthInfo, current.AuthInfo)]
+	if user == nil {
+		return nil, usererr.Hint(errors.New("found no kubeconfig context with a user"), "pass --kubeconfig FILE or --context NAME")
+	}
+	return user, nil
+}
+
+func (x *Fixer) renewKubeletCertificate(ctx context.Context, renewal *edit.KubeletRenewal) error {
+	if len(x.hosts) > 1 {
+		return errSeveralHosts
+	}
+	if renewal.OnlyRequests {
+		return x.printKubeletRequest(ctx)
+	}
+	c, _, err := x.openCluster(ctx)
+	if err != nil {
+		return err
+	}
+	install := func(chain []byte) error {
+		x.Yes = true // the operator has confirmed the renewal
+		change := edit.Change{Op: edit.InstallCertificate, Name: base64.StdEncoding.EncodeToString(chain)}
+		return x.editOnNodes(ctx, &edit.File{Kind: edit.Credentials, Changes: []edit.Change{change}})
+	}
+	return x.runner(c.Journal).Perform(ctx, &kubeletcert.Renewal{Cluster: c, Ask: x.askKubeletRequest, Install: install})
+}
+
+func (x *Fixer) askKubeletRequest(ctx context.Context) ([]byte, error) {
+	if len(x.hosts) == 0 {
+		return x.editedNode().KubeletRequest()
+	}
+	x.Wanted = x.Wanted.With(x.api.Identify(ctx))
+	return askOverSSH(ctx, x.hosts[0], edit.KubeletCertificate, append(x.farEndFlags(), "--request")...)
+}
+
+func (x *Fixer) printKubeletRequest(ctx context.Context) error {
+	if err := x.selectNode(ctx, true); err != nil {
+		return err
+	}
+	request, err := x.editedNode().KubeletRequest()
+	if errors.Is(err, txn.ErrNoChange) {
+		return nothingOnNode(err.Error())
+	}
+	fmt.Fprintln(x.Stdout, base64.StdEncoding.EncodeToString(request))
+	return err
+}

@@ -1,0 +1,100 @@
+package fix
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain/objectedit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// pruningTime is enough for the tens of thousands of objects that fill a database.
+const pruningTime = 30 * time.Minute
+
+// changeObjects carries out an action that needs only the API server.
+func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
+	c, namespace, err := x.openCluster(ctx)
+	if err != nil {
+		return err
+	}
+	var e *objectedit.Edit // for a change with a journal
+	var performed txn.Action
+	switch a := action.(type) {
+	case *edit.Object:
+		own := *a
+		if a.Revert == nil { // a diagnosis names the namespace, if the object has one
+			own.Namespace = cmp.Or(a.Namespace, namespace)
+		}
+		e, err = c.Plan(ctx, &own)
+	case *edit.Nodes:
+		e, err = c.PlanNodes(ctx, a)
+	case *edit.Rollout:
+		e, err = c.PlanRollout(ctx, &edit.Rollout{Resource: a.Resource, Namespace: cmp.Or(a.Namespace, namespace), Name: a.Name})
+	case *edit.Throttle:
+		e, err = c.PlanThrottle(ctx, a)
+	case *edit.RBACDefaults:
+		e, err = c.PlanRBACDefaults(ctx, a)
+	case *edit.CABundle:
+		e, err = c.PlanCABundle(ctx, &edit.CABundle{Namespace: cmp.Or(a.Namespace, namespace), Service: a.Service, Renew: a.Renew})
+	case *edit.Finalizers:
+		e, err = c.PlanFinalizers(ctx, &edit.Finalizers{Namespace: cmp.Or(a.Namespace, namespace), Names: a.Names})
+	case *edit.Eviction:
+		own := *a
+		own.Namespace = cmp.Or(a.Namespace, namespace)
+		performed, err = c.PlanEviction(ctx, &own)
+	case *edit.Retry:
+		performed, err = c.PlanRetry(ctx)
+	case *edit.HelmHistory:
+		own := *a
+		own.Namespace = x.preparePruning(a.Namespace, namespace)
+		performed, err = c.PlanHelmPruning(ctx, &own)
+	case *edit.Pruning:
+		own := *a
+		own.Namespace = x.preparePruning(a.Namespace, namespace)
+		performed, err = c.PlanPruning(ctx, &own)
+	default:
+		err = fmt.Errorf("this version of ktriage cannot run %s as a step", command.Args(action.Args()))
+	}
+	if err != nil {
+		return err
+	}
+	r := x.runner(c.Journal)
+	if e == nil {
+		return r.Perform(ctx, performed)
+	}
+	if err := x.acceptRisk(ctx, e.Risk); err != nil {
+		return err
+	}
+	_, r.UndoFlags, _ = strings.Cut(x.Connection.Command("ktriage fix undo"), "fix undo")
+	return r.Run(ctx, e.Entry, e)
+}
+
+// preparePruning sets the time limit of a deletion of many objects, and returns its namespace.
+func (x *Fixer) preparePruning(selected, current string) string {
+	x.Timeout = cmp.Or(x.Timeout, pruningTime)
+	if selected == edit.CurrentNamespace {
+		return cmp.Or(current, metav1.NamespaceDefault)
+	}
+	return selected
+}
+
+// acceptRisk makes sure that a person decides on the risk of a rollback. A single edit asks after its preview, which names it.
+func (x *Fixer) acceptRisk(ctx context.Context, risk string) error {
+	if risk == "" || x.DryRun {
+		return nil
+	}
+	if x.Yes || (x.isStep() && !x.operator().Decide(ctx, risk+"; roll back all the same?")) {
+		return usererr.Hint(errors.New("it was not rolled back: "+risk),
+			"read the log of its pods; if the older image can use the data, run the command on a terminal and without --yes")
+	}
+	return nil
+}

@@ -1,0 +1,258 @@
+package fix
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
+	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/report/view/planview"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate"
+)
+
+func (x *Fixer) runRecipe(ctx context.Context, request *edit.Recipe) error {
+	if len(x.hosts) > 0 {
+		return x.runRecipeOverSSH(ctx, request)
+	}
+	if x.Peer == "" {
+		return x.runRecipeHere(ctx, request)
+	}
+	// If the connection ends, the recipe stops as it does after Ctrl-C.
+	ctx, x.nearEnd = remoteedit.Serve(ctx, &x.Console)
+	err := x.runRecipeHere(ctx, request)
+	if err == nil {
+		x.nearEnd.Verified()
+	}
+	return err
+}
+
+func (x *Fixer) runRecipeHere(ctx context.Context, request *edit.Recipe) error {
+	if len(x.Source.From) > 0 {
+		return x.PreviewRecipe(ctx, request)
+	}
+	if err := x.selectForRecipe(ctx, request.ID); err != nil {
+		return err
+	}
+	s, p, err := x.PlanRecipe(ctx, request)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if err := x.ShowPlan(p); err != nil {
+		return err
+	}
+	switch {
+	case len(p.Steps) == 0 && x.isStep():
+		return txn.ErrNoChange
+	case len(p.Steps) == 0 || x.DryRun:
+		return nil
+	case x.Yes && p.Options.MaxStall == 0 && maintain.TouchesLeader(p):
+		return usererr.Hint(usererr.Usagef("--yes with a plan that touches the leader (%s) requires --max-stall", p.State.Leader),
+			"such as --max-stall 10s, the default leader election renew deadline")
+	case !x.Yes && !x.operator().Confirm(ctx):
+		return txn.ErrNotConfirmed
+	}
+	return x.carryOut(ctx, s, p, false)
+}
+
+// selectForRecipe goes by this node if the recipe changes its files, or if the kubeconfig does not identify a cluster.
+func (x *Fixer) selectForRecipe(ctx context.Context, id edit.RecipeID) error {
+	if id == edit.ReplaceMember { // the node's API server may serve a database of its own
+		x.Wanted = x.Wanted.WithoutUID()
+		return x.selectNode(ctx, x.Peer != "")
+	}
+	isKnown, err := x.SelectCluster(ctx)
+	if err == nil && !isKnown && !x.Wanted.IsZero() {
+		return x.selectNode(ctx, false)
+	}
+	if endpoints := strings.Join(x.Source.Etcd.Endpoints, ","); x.Cluster == "" && endpoints != "" {
+		x.Cluster = "the etcd at " + command.WithoutCredentials(endpoints)
+	}
+	return err
+}
+
+func (x *Fixer) openSession(ctx context.Context) (*maintain.Session, error) {
+	s, err := maintain.NewSession(ctx, x.Env, x.Source, x.StateDirectory)
+	if err != nil {
+		return nil, SourceError{err}
+	}
+	s.Verbose = x.Verbose
+	return s, nil
+}
+
+func findRecipe(request *edit.Recipe) (*remediate.Recipe, error) {
+	r, found := remediate.Find(string(request.ID))
+	if !found {
+		return nil, usererr.Usagef("there is no recipe %q", request.ID)
+	}
+	if err := remediate.CheckOptions(request.Options); err != nil {
+		return nil, usererr.Usage(err)
+	}
+	return r, nil
+}
+
+// PlanRecipe makes a recipe's plan, and returns the session for the caller to close.
+// The error is a [maintain.NeedsExec] if the recipe would work through etcd's pods.
+func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*maintain.Session, *remediate.Plan, error) {
+	r, err := findRecipe(request)
+	if err != nil {
+		return nil, nil, err
+	}
+	namesFile := request.Options.File != ""
+	if namesFile && x.Source.Etcd.ViaExec {
+		return nil, nil, usererr.Usagef("--file cannot be used with --etcd-via exec: the snapshot stays in the member's data directory")
+	}
+	s, err := x.openSession(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	s.Cluster = x.Wanted
+	p, err := s.Plan(ctx, r, request.Options)
+	if err == nil {
+		return s, p, nil
+	}
+	s.Close()
+	if needsExec, ok := errors.AsType[*maintain.NeedsExec](err); ok && namesFile { // through exec, the snapshot would stay on the node
+		err = needsExec.Cause
+	}
+	return nil, nil, WithHint(err)
+}
+
+// HintAtExec returns the error of a recipe that needs another route, with the command that takes it.
+func HintAtExec(needsExec *maintain.NeedsExec, line string) error {
+	return usererr.Hint(errors.New(needsExec.Error()), "this runs etcdctl in etcd's pods instead, and needs no certificate:\n  "+line)
+}
+
+// PreviewRecipe shows the plan that a recipe would have had when a capture was taken.
+func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
+	r, err := findRecipe(request)
+	if err != nil {
+		return err
+	}
+	if r.Kube {
+		return usererr.Usagef("%s needs objects that a capture does not hold; use --dry-run on the cluster", r.ID)
+	}
+	source := x.Source
+	source.Window = 10 * time.Second
+	source.Timeout = time.Minute
+	o, err := x.Open(ctx, source)
+	if err != nil {
+		return SourceError{err}
+	}
+	defer o.Close()
+	p, err := maintain.Preview(ctx, o.Source, o.Meta.StartedAt, r, request.Options)
+	if _, isMissing := errors.AsType[*collectors.Gap](err); isMissing {
+		return usererr.Hint(err, "the capture lacks what the plan needs; use --dry-run on the cluster")
+	} else if err != nil {
+		return WithHint(err)
+	}
+	fmt.Fprint(x.Stdout, planview.Text(x.ScreenOf(x.Env), command.Connection{}, p, x.Verbose))
+	x.Note("preview from %s. Nothing was changed. Safety checks that need the live cluster did not run.", o.Name)
+	return nil
+}
+
+// ShowPlan shows a recipe's plan. It is bound to what each step does, and to which member or object.
+func (x *Fixer) ShowPlan(p *remediate.Plan) error {
+	preview := txn.Shown{Text: planview.Text(x.ScreenOf(x.Env), x.Connection, p, x.Verbose)}
+	repeats := map[string]int{} // for example, each batch of Events is a step
+	for _, step := range p.Steps {
+		subject := step.Action.Subject()
+		repeats[subject]++
+		preview.Binding.Add(fmt.Sprint(subject, " #", repeats[subject]), "", nil, nil)
+	}
+	return x.operator().Show(preview)
+}
+
+// ApplyPlanFile applies a recipe's saved plan, or continues it.
+func (x *Fixer) ApplyPlanFile(ctx context.Context, path string, resume bool) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return usererr.Usage(usererr.Hint(err, "make one with: "+x.Name+" plan RECIPE -o plan.json"))
+	}
+	p, err := remediate.Read(file)
+	file.Close()
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	s, err := x.openSession(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if len(p.Steps) > 0 && !x.DryRun {
+		return x.carryOut(ctx, s, p, resume)
+	}
+	if err := x.ShowPlan(p); err != nil || len(p.Steps) == 0 {
+		return err
+	}
+	return WithHint(s.Rehearse(ctx, p, resume))
+}
+
+func (x *Fixer) carryOut(ctx context.Context, s *maintain.Session, p *remediate.Plan, resume bool) error {
+	if x.step.OnRecipePlan != nil {
+		if err := x.step.OnRecipePlan(s.PlanFile(p)); err != nil {
+			return err
+		}
+	}
+	if err := s.Apply(ctx, p, resume); err != nil {
+		if !resume {
+			return WithHint(err)
+		}
+		next := s.Replan(ctx, p, err)
+		if next == nil {
+			return WithHint(err)
+		}
+		x.Note("etcd has changed since this plan was made, so a new plan compacts and defragments again")
+		if err := x.ShowPlan(next); err != nil {
+			return err
+		}
+		return x.carryOut(ctx, s, next, false)
+	}
+	fmt.Fprintf(x.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
+	return nil
+}
+
+// runRecipeOverSSH has the host of --ssh plan and apply etcd-member-replace. The journal stays on that node.
+func (x *Fixer) runRecipeOverSSH(ctx context.Context, request *edit.Recipe) error {
+	if request.ID != edit.ReplaceMember || len(x.hosts) != 1 {
+		return usererr.Usagef("--ssh must name exactly one host, that of the member, as in --ssh=cp-2")
+	}
+	operator := &planWatcher{Operator: x.operator()}
+	remote := remoteedit.Command{
+		Name:     "fix " + string(request.ID),
+		Args:     slices.Concat(x.selectHosts(ctx), request.Args()[2:], x.commonFlags()),
+		Hint:     "ktriage doctor --ssh=" + x.hosts[0] + " shows whether the replacement is unfinished, and how to continue it",
+		Operator: operator,
+	}
+	remote.Admit = x.api.CheckHalt
+	if x.Verbose {
+		remote.Args = append(remote.Args, "--verbose")
+	}
+	err := remoteedit.Run(ctx, x.Console, x.hosts, remote, x.DryRun, remoteedit.Stop)
+	if err == nil && operator.isEmpty && x.isStep() {
+		return txn.ErrNoChange
+	}
+	return err
+}
+
+// A planWatcher notes whether the plan that a node has made is empty.
+type planWatcher struct {
+	txn.Operator
+	isEmpty bool
+}
+
+func (w *planWatcher) Show(preview txn.Shown) error {
+	w.isEmpty = len(preview.Binding) == 0
+	return w.Operator.Show(preview)
+}

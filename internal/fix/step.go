@@ -1,0 +1,145 @@
+package fix
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/model/clusterid"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/remediate"
+)
+
+// Limits are the options of recipes that an operator sets for a whole plan. None of them changes what a step does to the cluster.
+// A zero value leaves the step's own.
+type Limits struct {
+	MaxStall, SettleLimit edit.Duration
+	Settle                *edit.Duration
+	Quota                 int64
+	AllowDown             bool
+}
+
+// Engine returns the engine of a plan. Each step gets a copy of the Fixer, so it runs as its own command would.
+// configured is the source that a command without connection flags would have.
+func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
+	reverts := new(revertCache)
+	return func(ctx context.Context, call sequence.Call) (sequence.Result, error) {
+		defer x.EraseProgress()
+		step, err := x.forStep(call)
+		if err != nil {
+			return sequence.Refused, err
+		}
+		step.reverts = reverts
+		action := call.Action
+		var progress *progressWriter
+		switch a := action.(type) {
+		case *edit.Recipe:
+			action = step.withLimits(*a, limits, x.Yes || call.IsUnseen)
+			if a.ID == edit.ReplaceMember && !call.Route.SSH { // the node's own files select the cluster
+				step.Source.Kube = configured.Kube
+				step.Source.Etcd = configured.Etcd
+				step.Source.Etcd.Password = x.Source.Etcd.Password
+				step.Connection = command.Connection{Plugin: x.Connection.Plugin}
+			}
+			step.reach(a.Access)
+			x.Gate.Unlock() // a recipe takes the Lease itself
+		case *edit.Resumption:
+			step.reach(a.Access)
+			x.Gate.Unlock()
+		default:
+			if x.ShowsProgress() && !x.Verbose {
+				progress = &progressWriter{to: &x.Console}
+				step.Stderr = progress
+				step.StderrTTY = false
+			}
+		}
+		err = step.Apply(ctx, action, call.Route.Hosts)
+		result := ResultOf(err)
+		if !call.DryRun && result != sequence.Unneeded {
+			*reverts = revertCache{}
+		}
+		if needsExec, ok := errors.AsType[*maintain.NeedsExec](err); ok {
+			call.Route.Exec = true
+			err = HintAtExec(needsExec, x.Connection.Command(call.Args().String()))
+		}
+		if err != nil && progress != nil && call.Route.SSH {
+			err = fmt.Errorf("%w%s", err, progress.sinceLastStage)
+		}
+		return result, err
+	}
+}
+
+func (x *Fixer) forStep(call sequence.Call) (step *Fixer, err error) {
+	env := *x.Env
+	env.Access = nil
+	env.Stdout = call.Stdout
+	env.StdoutTTY = false
+	step = &Fixer{Env: &env, Options: x.Options, Gate: x.Gate, ScreenOf: x.ScreenOf, step: call}
+	step.Yes = false // the plan's operator answers
+	step.DryRun = call.DryRun
+	step.EditID = call.EditID
+	step.Source.Etcd.ViaExec = x.Source.Etcd.ViaExec || call.Route.Exec
+	if call.Route.SSH { // each node has its own root
+		step.Source.HostRoot = ""
+		env.Connection = env.Connection.Without("host-root")
+	}
+	if call.ClusterID != "" {
+		step.Wanted, err = clusterid.Parse(call.ClusterID)
+	}
+	return step, err
+}
+
+func (x *Fixer) withLimits(r edit.Recipe, limits Limits, isUnattended bool) *edit.Recipe {
+	o := &r.Options
+	o.MaxStall = cmp.Or(o.MaxStall, limits.MaxStall)
+	if isUnattended {
+		o.MaxStall = cmp.Or(o.MaxStall, unattendedStall(r.ID))
+	}
+	if limits.Settle != nil {
+		o.Settle = *limits.Settle
+	}
+	o.SettleLimit = cmp.Or(limits.SettleLimit, o.SettleLimit)
+	o.Quota = cmp.Or(o.Quota, limits.Quota)
+	o.AllowDown = o.AllowDown || limits.AllowDown
+	o.AllowSmall = o.AllowSmall || x.AllowSingleMember
+	return &r
+}
+
+// unattendedStall limits the pause of a recipe that nobody has previewed.
+func unattendedStall(id edit.RecipeID) edit.Duration {
+	if id == edit.EndNoSpace { // no Lease can be renewed anyway, and a database of 8 GiB takes 90s
+		return edit.Duration(2 * time.Minute)
+	}
+	return remediate.DefaultMaxStall
+}
+
+// reach selects the etcd of a step.
+func (x *Fixer) reach(access edit.Access) {
+	source := &x.Source
+	if access.Kubeconfig != "" {
+		source.Kube = run.Kubeconfig{File: access.Kubeconfig, Overrides: clientcmd.ConfigOverrides{
+			ClusterDefaults: clientcmd.ClusterDefaults, Timeout: source.Kube.Overrides.Timeout,
+		}}
+		source.Etcd.Store = ""
+		source.Etcd.ViaExec = x.step.Route.Exec
+	}
+	if access.Endpoints != nil {
+		source.Etcd.Endpoints = access.Endpoints
+	}
+	source.Etcd.CACert = cmp.Or(access.CACert, source.Etcd.CACert)
+	source.Etcd.Cert = cmp.Or(access.Cert, source.Etcd.Cert)
+	source.Etcd.Key = cmp.Or(access.Key, source.Etcd.Key)
+	source.HostRoot = cmp.Or(access.HostRoot, source.HostRoot)
+	if access.Store != "" {
+		source.Etcd.Store = access.Store
+		x.Connection = x.Connection.ForStore(access.Store)
+	}
+}
