@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,9 +16,13 @@ import (
 )
 
 func auditEvents(n int, age time.Duration) string {
-	return strings.Repeat(fmt.Sprintf(`{"kind":"Event","apiVersion":"audit.k8s.io/v1","auditID":"1",`+
-		`"stage":"ResponseComplete","verb":"get","requestObject":{"a":%q},"stageTimestamp":%q}`+"\n",
-		strings.Repeat("s3cret", 20), time.Now().Add(-age).UTC().Format(time.RFC3339)), n)
+	var b strings.Builder
+	for range n {
+		fmt.Fprintf(&b, `{"kind":"Event","apiVersion":"audit.k8s.io/v1","auditID":%q,`+
+			`"stage":"ResponseComplete","verb":"get","requestObject":{"a":%q},"stageTimestamp":%q}`+"\n",
+			rand.Text(), strings.Repeat("s3cret", 20), time.Now().Add(-age).UTC().Format(time.RFC3339))
+	}
+	return b.String()
 }
 
 func gzipped(s string) string {
