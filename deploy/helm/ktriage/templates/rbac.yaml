@@ -21,15 +21,15 @@ rules:
 - apiGroups: [""]
   resources: ["limitranges"]
   verbs: ["list"]
-# apiserver-storage-size-high, apiserver-unreachable, apiservice-unavailable, cert-file-vs-served and 82 more
+# apiserver-storage-size-high, apiserver-unreachable, apiservice-unavailable, cert-file-vs-served and 83 more
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 231 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 232 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
-# controllers-lagging, ktriage pending, pod-pending-no-condition, pvc-pending, scheduler-unschedulable-pods
+# controllers-lagging, kcm-writes-rejected, ktriage pending, pod-pending-no-condition and 2 more
 - apiGroups: [""]
   resources: ["persistentvolumeclaims"]
   verbs: ["list"]
@@ -37,7 +37,7 @@ rules:
 - apiGroups: [""]
   resources: ["persistentvolumes"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 343 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-dump-waiting and 344 more
 - apiGroups: [""]
   resources: ["pods"]
   verbs: ["list"]
@@ -121,7 +121,7 @@ rules:
 - apiGroups: ["certificates.k8s.io"]
   resources: ["certificatesigningrequests"]
   verbs: ["list"]
-# apiserver-identity-lease-stale, apiserver-log-slow-trace, apiserver-storage-size-high, apiserver-unreachable and 115 more
+# apiserver-identity-lease-stale, apiserver-log-slow-trace, apiserver-storage-size-high, apiserver-unreachable and 117 more
 - apiGroups: ["coordination.k8s.io"]
   resources: ["leases"]
   verbs: ["list"]
@@ -193,7 +193,7 @@ rules:
 - apiGroups: ["storage.k8s.io"]
   resources: ["csistoragecapacities"]
   verbs: ["list"]
-# controllers-lagging, ktriage pending, pvc-pending, scheduler-unschedulable-pods and 3 more
+# controllers-lagging, kcm-writes-rejected, ktriage pending, pvc-pending and 4 more
 - apiGroups: ["storage.k8s.io"]
   resources: ["storageclasses"]
   verbs: ["list"]
