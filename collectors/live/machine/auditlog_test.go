@@ -54,8 +54,10 @@ func TestAuditLogIsFoundByFlag(t *testing.T) {
 	type files = map[string]string
 	const pod, at = "var/log/pods/kube-system_kube-apiserver-a_1/kube-apiserver/", "2026-01-02T03:04:05.6Z "
 	one := auditEvents(1, 0)
-	split := at + "stdout P " + one[:140] + "\n" + at + "stderr F a message\n" +
-		at + "stdout P " + one[140:180] + "\n" + at + "stdout F " + one[180:]
+	split := func(event string) string {
+		return at + "stdout P " + event[:140] + "\n" + at + "stderr F a message\n" +
+			at + "stdout P " + event[140:180] + "\n" + at + "stdout F " + event[180:]
+	}
 	for _, c := range []struct {
 		name, flag string
 		files      files
@@ -69,7 +71,7 @@ func TestAuditLogIsFoundByFlag(t *testing.T) {
 			"srv/audit.log.1.gz":                       gzipped(auditEvents(4, 0)),
 			"srv/audit-oauth.log":                      auditEvents(8, 0),
 		}, 7, ""},
-		{"stdout", "-", files{pod + "0.log": split, pod + "0.log.20260102-030405": split}, 2, ""},
+		{"stdout", "-", files{pod + "0.log": split(one), pod + "0.log.20260102-030405": split(auditEvents(1, 0))}, 2, ""},
 		{"inside the container", "/tmp/a", files{
 			"proc/7/cmdline": "kube-apiserver\x00--audit-log-path=/tmp/a", "proc/7/root/tmp/a": one,
 			"proc/7/stat": "7 (kube-apiserver) S" + strings.Repeat(" 0", 20),
