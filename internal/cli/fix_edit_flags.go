@@ -45,7 +45,7 @@ func (a *app) fixer(cmd *cobra.Command, f *editFlags) *fix.Fixer {
 func (a *app) sharedGate() *gate.Gate {
 	if a.gate == nil {
 		who := maintain.Identity(a.Version)
-		a.gate = &gate.Gate{Agent: "ktriage/" + a.Version, Holder: fmt.Sprintf("%s@%s pid %d", who.User, who.Host, who.PID)}
+		a.gate = &gate.Gate{Agent: "ktriage/" + a.Version, Holder: fmt.Sprintf("%s@%s pid %d", who.User, who.Host, who.PID), Note: a.Note}
 	}
 	return a.gate
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"strconv"
 	"strings"
@@ -14,7 +13,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/live"
 )
@@ -26,6 +24,8 @@ type Gate struct {
 	Holder string
 	// IsFarEnd says that Holder is the near end of --ssh, which may have the Lease already.
 	IsFarEnd bool
+	// Note tells the user that a halt was passed.
+	Note func(format string, args ...any)
 
 	silent sync.Map // when each server last failed to answer in time
 	held   *API
@@ -36,24 +36,6 @@ const (
 	leaseDuration = time.Minute
 	renewEvery    = 10 * time.Second
 )
-
-// CheckHalt returns an error if the halt switch is on.
-func (a *API) CheckHalt(ctx context.Context) error {
-	if a == nil {
-		return nil
-	}
-	const name = "the ConfigMap kube-system/" + cluster.HaltName
-	switch err := a.read(ctx, configMaps+cluster.HaltName+"?", nil); {
-	case err == nil:
-		return usererr.Hint(errors.New(name+" halts remediation"), "ask whoever created it; deleting it allows repairs again")
-	case live.StatusCode(err) == http.StatusNotFound, !a.IsNeeded:
-		return nil
-	case live.IsForbidden(err):
-		return usererr.Hint(fmt.Errorf("cannot tell whether remediation is halted: %w", err), "you need the permission to get "+name)
-	default:
-		return fmt.Errorf("cannot tell whether %s halts remediation: %w", name, err)
-	}
-}
 
 // Lock takes the Lease, or checks that the run still has it. It fails only if another run has it.
 // A Lease that cannot be written stops nothing, because a full etcd or a failing webhook may be the fault to repair.

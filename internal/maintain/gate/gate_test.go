@@ -145,6 +145,34 @@ func TestAnUnreadableHaltSwitchStopsOnlyChangesThroughTheAPI(t *testing.T) {
 	}
 }
 
+func TestACachedHaltStopsTheRepairOfANodeOnlyWhileEtcdServesIt(t *testing.T) {
+	const hangsUp = 0
+	for consistent, wantHalt := range map[int]bool{
+		http.StatusOK: true, http.StatusTooManyRequests: true, http.StatusBadGateway: true, hangsUp: true,
+		http.StatusGatewayTimeout: false, http.StatusInternalServerError: false, http.StatusNotFound: false,
+	} {
+		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch query := r.URL.Query(); {
+			case query.Get("resourceVersion") == "0":
+			case consistent == hangsUp, !query.Has("timeout"): // the default of a minute outlasts the client
+				panic(http.ErrAbortHandler)
+			default:
+				w.WriteHeader(consistent)
+			}
+		}))
+		t.Cleanup(web.Close)
+		var note string
+		g := &Gate{Note: func(format string, args ...any) { note = fmt.Sprintf(format, args...) }}
+		api := g.API(&rest.Config{Host: web.URL})
+		if err := api.CheckHalt(t.Context()); (err != nil) != wantHalt || strings.Contains(note, "ktriage-halt does not halt") == wantHalt {
+			t.Errorf("%d: got %v and the note %q, want a halt: %t", consistent, err, note, wantHalt)
+		}
+		if api.IsNeeded = true; api.CheckHalt(t.Context()) == nil {
+			t.Errorf("%d: an edit of an object is not halted", consistent)
+		}
+	}
+}
+
 func TestOneRunHasTheLock(t *testing.T) {
 	s := &server{objects: map[string]string{}}
 	first := &Gate{Holder: fmt.Sprint("ops@laptop pid ", os.Getpid())}

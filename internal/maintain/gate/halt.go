@@ -1,0 +1,54 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/live"
+)
+
+const haltSwitch = "the ConfigMap kube-system/" + cluster.HaltName
+
+// storageWait is longer than the 7 s after which etcd, by default, gives up on a read, and shorter than the 10 s of [live.Kube].
+const storageWait = 8 * time.Second
+
+// CheckHalt returns an error if the halt switch is on.
+func (a *API) CheckHalt(ctx context.Context) error {
+	if a == nil {
+		return nil
+	}
+	switch err := a.read(ctx, configMaps+cluster.HaltName+"?", nil); {
+	case err == nil && (a.IsNeeded || a.confirmHalt(ctx)):
+		return usererr.Hint(errors.New(haltSwitch+" halts remediation"), "ask whoever created it; deleting it allows repairs again")
+	case live.StatusCode(err) == http.StatusNotFound, !a.IsNeeded:
+		return nil
+	case live.IsForbidden(err):
+		return usererr.Hint(fmt.Errorf("cannot tell whether remediation is halted: %w", err), "you need the permission to get "+haltSwitch)
+	default:
+		return fmt.Errorf("cannot tell whether %s halts remediation: %w", haltSwitch, err)
+	}
+}
+
+// confirmHalt reports whether a halt in the API server's cache counts. It does not while etcd serves no reads, because nobody
+// could delete the ConfigMap, and the change may be the repair of etcd.
+//
+// Without quorum, the API server's etcd client retries until the request's timeout. The API server then answers 504, or 500
+// with the client's error. An API server that is only overloaded answers 429, or too late.
+// Sources: k8s.io/apiserver/pkg/server/filters/timeout.go, and go.etcd.io/etcd/client/v3/retry.go.
+func (a *API) confirmHalt(ctx context.Context) bool {
+	err := a.kube.Request(ctx, http.MethodGet, configMaps+cluster.HaltName+"?timeout="+storageWait.String(), "", "application/json", nil, nil)
+	switch live.StatusCode(err) {
+	case http.StatusNotFound:
+		a.gate.Note("%s does not halt this change: it was deleted, and is only in the API server's cache", haltSwitch)
+	case http.StatusInternalServerError, http.StatusGatewayTimeout:
+		a.gate.Note("%s does not halt this change: it is in the API server's cache, but cannot be read from etcd or deleted (%v)", haltSwitch, err)
+	default:
+		return true
+	}
+	return false
+}
