@@ -76,6 +76,9 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 	if x.Wanted.HasUID() {
 		found = found.With(x.api.Identify(ctx))
 	}
+	if node.RunsOnlyEtcd && !x.Wanted.IsZero() {
+		found = node.StoredCluster(ctx, x.Wanted)
+	}
 	if isFarEnd && x.DryRun { // the near end has read the halt switch, and a server that hangs would delay each preview
 		x.api = nil
 	}
@@ -84,7 +87,7 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 		hint = "run the command on a node of that cluster"
 	}
 	switch {
-	case x.Wanted.IsZero(), found.Is(x.Wanted), node.RunsOnlyEtcd:
+	case x.Wanted.IsZero(), found.Is(x.Wanted), node.RunsOnlyEtcd && found.IsZero():
 		return nil
 	case found.IsZero():
 		return usererr.Hint(fmt.Errorf("%s has no readable CA certificate that shows it to be a node of cluster %s", node.Name, x.Wanted.ID()), hint)

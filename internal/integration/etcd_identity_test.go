@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -100,4 +101,24 @@ func TestClusterIDIsComparedWithEtcd(t *testing.T) {
 	p.says(cli.ExitRefused, "but this etcd holds cluster", snapshotOf("uid-original")...)
 	p.mustRun(0, snapshotOf("uid-clone")...)
 	p.mustRun(0, snapshotOf("")...)
+}
+
+func TestANodeOfAnotherClustersEtcdIsRefused(t *testing.T) {
+	p, root := newEtcdCluster(t, 1, 0).patient(), t.TempDir()
+	process := filepath.Join(root, "proc/7")
+	succeed(t, os.MkdirAll(process, 0o700))
+	succeed(t, os.WriteFile(process+"/cmdline", []byte("etcd\x00--listen-client-urls="+p.endpoints()[0]), 0o600))
+	succeed(t, os.WriteFile(process+"/stat", []byte("7 (etcd) S"+strings.Repeat(" 1", 49)), 0o600))
+	isRefused := func(uid string) bool {
+		_, _, stderr := invoke("fix", "restart", "etcd", "--dry-run", "--host-root", root,
+			"--kubeconfig", os.DevNull, "--cluster-id="+clusterid.New(uid).ID())
+		return strings.Contains(stderr, "node of cluster")
+	}
+	if isRefused("uid-other") {
+		t.Error("an empty etcd cannot be repaired")
+	}
+	p.storeCluster("/registry", "uid-own")
+	if own, other := isRefused("uid-own"), isRefused("uid-other"); own || !other {
+		t.Errorf("refused for its own cluster: %t, for another: %t", own, other)
+	}
 }

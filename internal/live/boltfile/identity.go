@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
@@ -116,14 +119,43 @@ func checkRoomForCopy(database *os.File, freeIn func(dir string) (int64, error))
 	return nil
 }
 
+// The keys that identify a cluster, below its --etcd-prefix.
+const (
+	uidKey = "/namespaces/kube-system"
+	caKey  = "/configmaps/kube-system/kube-root-ca.crt"
+)
+
+// Tenants returns the clusters in a database by their prefix. It reads a copy if etcd runs; see IdentifyCopy.
+func Tenants(ctx context.Context, path string) (map[string]etcdfile.Identity, error) {
+	all := map[string]etcdfile.Identity{}
+	err := visitCurrent(ctx, path, func(key, value []byte) {
+		for _, suffix := range []string{uidKey, caKey} {
+			if prefix, found := bytes.CutSuffix(key, []byte(suffix)); found {
+				id := all[string(prefix)]
+				identify(&id, key, value, 0)
+				all[string(prefix)] = id
+			}
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	// A custom resource may have such a key too. It is stored as JSON, below the prefix of its cluster.
+	prefixes := slices.Collect(maps.Keys(all))
+	maps.DeleteFunc(all, func(prefix string, id etcdfile.Identity) bool {
+		return id.UID == "" && slices.ContainsFunc(prefixes, func(outer string) bool { return strings.HasPrefix(prefix, outer+"/") })
+	})
+	return all, nil
+}
+
 // identify matches keys by suffix, since --etcd-prefix may be anything.
 func identify(id *etcdfile.Identity, key, value []byte, revision int64) {
 	envelope, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
 	switch {
 	case !isProtobuf:
-	case bytes.HasSuffix(key, []byte("/namespaces/kube-system")) && string(field(envelope, 1, 2)) == "Namespace":
+	case bytes.HasSuffix(key, []byte(uidKey)) && string(field(envelope, 1, 2)) == "Namespace":
 		id.UID, id.UIDRevision = string(field(envelope, 2, 1, 5)), revision // raw.metadata.uid
-	case bytes.HasSuffix(key, []byte("/configmaps/kube-system/kube-root-ca.crt")):
+	case bytes.HasSuffix(key, []byte(caKey)):
 		id.CA = bytes.Clone(field(envelope, 2, 2, 2)) // the value of the only entry of raw.data
 	}
 }

@@ -12,13 +12,19 @@ import (
 // Newest returns the value that was written last among the current keys that match, or nil if there is none.
 // It reads a copy if etcd runs; see IdentifyCopy.
 func Newest(ctx context.Context, path string, matches func(key []byte) bool) (value []byte, err error) {
+	err = visitCurrent(ctx, path, func(key, current []byte) {
+		if value == nil && matches(key) {
+			value = bytes.Clone(current)
+		}
+	})
+	return value, err
+}
+
+// visitCurrent calls visit for each current key, from the newest to the oldest.
+func visitCurrent(ctx context.Context, path string, visit func(key, value []byte)) error {
 	read := func(f *os.File) error {
 		s := newScan(keyspace.Options{Depth: 1})
-		s.onCurrent = func(key, current []byte) {
-			if value == nil && matches(key) {
-				value = bytes.Clone(current)
-			}
-		}
+		s.onCurrent = visit
 		summary, _, err := s.run(ctx, f)
 		if summary.Damage != "" {
 			return errors.New("the database is damaged: " + summary.Damage)
@@ -27,10 +33,10 @@ func Newest(ctx context.Context, path string, matches func(key []byte) bool) (va
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err = read(f); errors.Is(err, ErrLocked) {
 		err = readCopy(ctx, path, read)
 	}
-	return value, err
+	return err
 }

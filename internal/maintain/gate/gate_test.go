@@ -68,6 +68,11 @@ func serve(t *testing.T, s *server, g *Gate) *API {
 
 func writeNode(t *testing.T, files map[string]string) Node {
 	root := t.TempDir()
+	writeFiles(t, root, files)
+	return ReadNode(root)
+}
+
+func writeFiles(t *testing.T, root string, files map[string]string) {
 	for name, text := range files {
 		file := filepath.Join(root, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
@@ -77,7 +82,6 @@ func writeNode(t *testing.T, files map[string]string) Node {
 			t.Fatal(err)
 		}
 	}
-	return ReadNode(root)
 }
 
 func kubeconfig(field, value string) string {

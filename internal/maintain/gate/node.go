@@ -22,8 +22,11 @@ type Node struct {
 	Identity clusterid.Identity
 	// Admin is the node's own administrator's kubeconfig, or nil.
 	Admin *rest.Config
-	// RunsOnlyEtcd says that the machine is a member of an external etcd. It has nothing that identifies a Kubernetes cluster.
+	// RunsOnlyEtcd says that the machine is a member of an external etcd. Only its data identifies a Kubernetes cluster.
 	RunsOnlyEtcd bool
+
+	root  string
+	found host.Node
 }
 
 // kubeletKubeconfigs are where installers put them. A running kubelet's flag names any other.
@@ -35,7 +38,7 @@ var kubeletKubeconfigs = []string{
 // ReadNode reads the machine whose root directory is mounted at root, or this machine if root is empty.
 func ReadNode(root string) Node {
 	found, _ := machine.Describe(machine.Config{Root: root})
-	n := Node{Name: found.Name}
+	n := Node{Name: found.Name, root: root, found: found}
 	addCA := func(file string) {
 		bundle, _ := cert.CertsFromFile(filepath.Join(root, file)) // most of these files are another distribution's
 		n.Identity = n.Identity.With(identityOf(bundle))

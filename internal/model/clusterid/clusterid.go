@@ -97,6 +97,11 @@ func (id Identity) Is(other Identity) bool {
 	return slices.ContainsFunc(id.cas, func(ca string) bool { return slices.Contains(other.cas, ca) })
 }
 
+// IsComparable reports whether [Identity.Is] has something to compare: two UIDs, or CAs on both sides.
+func (id Identity) IsComparable(other Identity) bool {
+	return (id.HasUID() && other.HasUID()) || (len(id.cas) > 0 && len(other.cas) > 0)
+}
+
 // ID returns the short form that commands carry: the digest of the first CA, and then that of the UID if it is known.
 // It is empty for an unknown cluster.
 func (id Identity) ID() string {
