@@ -24,10 +24,6 @@ type Remedy struct {
 	Role Role
 	// On names the nodes to run it on, separated by commas, if that is not the node of the finding.
 	On string
-	// Manual says that it needs a decision, whatever its other fields are.
-	//
-	// Deprecated: state the reason in If, Unless or Cost.
-	Manual bool
 
 	// Action, if set, is a pointer to a ktriage command as data. It takes the place of Command.
 	Action Action

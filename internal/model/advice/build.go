@@ -19,7 +19,7 @@ const AffectedNodes = "affected-nodes"
 func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	s := Step{
 		What: at.Title(r.Title), Role: r.Role.Or(r.Risk), Risk: r.Risk, Recipe: r.Recipe,
-		Then: r.Then, Cost: r.Cost, Flagged: r.Manual, //lint:ignore SA1019 other programs' checks may set it
+		Then: r.Then, Cost: r.Cost,
 	}
 	for _, p := range []Precondition{{r.When.Clause(), false}, {at.Title(r.If), false}, {at.Title(r.Unless), true}} {
 		if p.Clause != "" {

@@ -59,7 +59,7 @@ type Step struct {
 	Cost        effect.Cost
 	// Source says where a lasting change is made, if a distribution or a tool would revert this one.
 	Source string
-	// Flagged says that its remedy asks for a decision without giving a reason.
+	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool
 	// Grounds say why the planner has proposed it.
 	Grounds Grounds

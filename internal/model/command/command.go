@@ -17,7 +17,6 @@ package command
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -104,9 +103,6 @@ var placeholder = lazyregexp.New(`\{([a-z][a-z-]*)((?: (?:\{[a-z-]+\}|[^\s{}])+)
 
 // opensEditor matches vi, and the subcommand edit of tools such as kubectl and talosctl.
 var opensEditor = lazyregexp.New(`(^|&& )vi |^(kubectl|talosctl|kops|oc)( -n \S+)? edit `)
-
-// Words lists the distribution-dependent words.
-func Words() []string { return slices.Sorted(maps.Keys(distro.Vocabulary)) }
 
 // Render fills in a template. It returns false if the command does not apply here, lacks a required value, or
 // cannot be made safe to paste. Other braces are left to the shell.

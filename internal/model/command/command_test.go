@@ -141,7 +141,7 @@ func TestContainersArePickedInTheControlPlanesNamespace(t *testing.T) {
 	for _, profile := range distro.All {
 		for _, component := range []string{"etcd", "kube-scheduler"} {
 			p := command.Place{Kind: cluster.Identity{Distribution: cluster.Distribution(profile.Name)}, OnNode: true}
-			for _, word := range command.Words() {
+			for word := range distro.Vocabulary {
 				got, _ := p.Write("{" + word + " " + component + "}")
 				want := "kube-system"
 				if profile == distro.OpenShift { // a namespace for each component; etcdctl is a container of etcd's pod
