@@ -119,9 +119,11 @@ func TestAQuotaThatHadRoomIsNotBlamed(t *testing.T) {
 	judgeRecording(t, "testdata/episodes/events-fill-own-quota.tar.gz", &r)
 	got := unwrapped(asText(t, &r, render.Options{}))
 	for text, want := range map[string]bool{
-		"ktriage fix etcd-nospace --delete-events --namespaces batch":  true,
-		"ktriage fix object deployment/autoscaler -n autoscaler --set": true,
-		"--remove-flag quota-backend-bytes":                            false,
+		"ktriage fix etcd-nospace --delete-events --namespaces batch": true,
+		"correct or stop the client autoscaler":                       true,
+		// Only the Events' field manager names it, which a tenant of namespace batch can choose.
+		"ktriage fix object deployment/autoscaler": false,
+		"--remove-flag quota-backend-bytes":        false,
 	} {
 		if strings.Contains(got, text) != want {
 			t.Errorf("%q: want %t in:\n%s", text, want, got)

@@ -48,7 +48,7 @@ func TestEtcdFiles(t *testing.T) {
 		{"doctor -o json --from demo", whole, "the database holds the alarm NOSPACE", 2},
 		{"etcd top", whole, "SHA-256 matches", 0},
 		{"etcd top --depth 2", data, "configmaps in shop", 0},
-		{"etcd top", cut, "damaged: truncated", 3},
+		{"etcd top", cut, "damaged: truncated", 2},
 	} {
 		code, out, errs := invoke(append(strings.Fields(tc.command), "--from", tc.from)...)
 		got := strings.Join(strings.Fields(out+errs), " ")

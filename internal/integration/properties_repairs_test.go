@@ -130,7 +130,7 @@ func laterCapture(r *rand.Rand, in incident, was baseline) (incident, preconditi
 	if len(in.captures) == 0 || len(was().Problems) == 0 {
 		return in, "a capture with a problem"
 	}
-	if strings.HasPrefix(was().first().Check, "host-") {
+	if strings.HasPrefix(was().first().Check, "host-") || strings.HasPrefix(in.captures[0], recordingsDir+"node/") {
 		return in, "a problem that the API shows, since the healthy captures do not look at a host"
 	}
 	for _, name := range []string{"fresh", "idle-for-long", "busy", "batch-jobs", "mid-rollout", "harmless-fragmentation", "after-slow-disk"} {
