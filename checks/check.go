@@ -132,6 +132,8 @@ type Finding struct {
 	Viewpoint string
 	// Revisions lists what the diagnosis changed after the check ran, oldest first. Checks leave it empty.
 	Revisions []Revision
+	// Attached are the typed values that a stage has left for a later one. See [Verdict.Attach].
+	Attached []any `json:"-"`
 
 	Description
 }

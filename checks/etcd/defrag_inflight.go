@@ -24,16 +24,20 @@ var DefragInflight = &checks.Check{
 	Doc:       defragInflightDoc,
 	Observes:  condition.Defragmenting,
 	Needs:     []collectors.Any{etcd.DefragMetrics, etcd.DefragLatency, etcd.ServerMetrics, etcd.DB},
-	Remedies: []checks.Remedy{
+	Remedies: append([]checks.Remedy{
 		{
 			Title:   "wait for the defragmentation to finish; do not restart etcd",
 			Command: "{log etcd} | grep defragment",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "look for a CronJob that starts the defragmentation", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
-		{Title: "change the CronJob, timer or service that defragments etcd, so that it runs only when the database is fragmented; the job can be on any machine that reaches etcd", Risk: checks.Disruptive},
-	},
+	}, DefragLessOften...),
 	Run: defragInflight,
+}
+
+// DefragLessOften are the remedies that still apply once a defragmentation has finished.
+var DefragLessOften = []checks.Remedy{
+	{Title: "look for a CronJob that starts the defragmentation", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
+	{Title: "change the CronJob, timer or service that defragments etcd, so that it runs only when the database is fragmented; the job can be on any machine that reaches etcd", Risk: checks.Disruptive},
 }
 
 const (

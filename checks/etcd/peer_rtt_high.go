@@ -31,12 +31,7 @@ var PeerRTTHigh = &checks.Check{
 	Observes:  condition.PeerLatencyHigh,
 	Needs:     []collectors.Any{etcd.PeerMetrics, etcd.ServerMetrics, etcd.WhoIsWho},
 	Remedies: []checks.Remedy{
-		{
-			Title:   "measure RTT and packet loss to the peer",
-			Command: "ping -c 50 -i 0.2 {peer} | tail -3",
-			Risk:    checks.ReadOnly,
-			Where:   effect.Node,
-		},
+		MeasureRTT,
 		{
 			Title:   "set the heartbeat interval to the RTT, and the election timeout to 10 times the RTT",
 			Command: "{flags etcd --heartbeat-interval, --election-timeout}",
@@ -205,4 +200,12 @@ func peerRTTHigh(p *checks.Pass) {
 			}
 		}
 	}
+}
+
+// MeasureRTT is the look at the link to a peer.
+var MeasureRTT = checks.Remedy{
+	Title:   "measure RTT and packet loss to the peer",
+	Command: "ping -c 50 -i 0.2 {peer} | tail -3",
+	Risk:    checks.ReadOnly,
+	Where:   effect.Node,
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/impact"
@@ -21,12 +22,12 @@ import (
 
 // OfChange returns the finding of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false
 // for a setting that only some instances have and that stored data or tokens depend on: then the others may have to follow.
-func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Finding, bool) {
+func OfChange(x drift.Drift, now time.Time) (checks.Finding, bool) {
 	v := &checks.Verdict{
 		Check: FlagDrift.ID, Status: checks.Info,
-		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program, strings.Join(x.Nodes, ","), settingID(x))},
+		Target: collectors.Target{Component: collectors.Topology, Name: fmt.Sprintf("%s/%s/%s", x.Program(), strings.Join(x.Nodes, ","), settingID(x))},
 	}
-	if x.Broken != "" || x.Pending {
+	if x.Broken != "" || x.IsPending {
 		v.Status = checks.Warning
 	}
 	if x.Assumed {
@@ -39,62 +40,63 @@ func OfChange(x sibling.Change, now time.Time, undo ...checks.Remedy) (checks.Fi
 	}
 	describeChange(v, x, now)
 	s := setup.Suspect{
-		Setting: x.Name, File: x.File, Old: x.Good, New: x.Value, Source: strings.Join(x.GoodFrom, ", "),
-		At: x.Changed, Healthy: x.Healthy, Edit: x.Edit, Words: append(mentions(x), setup.ErrorWords(x.Name)...),
+		Setting: x.Setting, File: x.File, Old: x.Good.Text, New: x.Present.Text, Source: strings.Join(x.GoodFrom, ", "),
+		At: x.At, Healthy: x.Healthy, Edit: x.Edit, Words: append(mentions(x), setup.ErrorWords(x.Setting)...),
 	}
-	s.Serves, _ = setup.Serves(x.Program, cmp.Or(x.Flag, x.Name))
-	if x.Program == condition.Runtime || (x.Program == condition.Kubelet && x.Aspect == sibling.UnitSettings) {
+	s.Serves, _ = setup.Serves(x.Program(), cmp.Or(x.Flag, x.Setting))
+	if x.Program() == condition.Runtime || (x.Program() == condition.Kubelet && x.Aspect == drift.UnitSettings) {
 		s.Serves = []condition.Kind{condition.StartPodsFails}
 	}
-	s.Limit, s.Raised = setup.LimitOf(x.Program, x.Name, x.Good, x.Value)
+	s.Limit, s.Raised = setup.LimitOf(x.Program(), x.Setting, x.Good.Text, x.Present.Text)
 	s.Needed = x.Needed && x.Edit == setup.Removed
-	s.Conflicts = x.Fit == sibling.Conflicts
-	if x.Fit == sibling.Bystander { // the error names both sides of the conflict
+	s.Conflicts = x.Fit == drift.Conflicts
+	if x.Fit == drift.Bystander { // the error names both sides of the conflict
 		s.Words = nil
 	}
-	if x.Pending { // it explains nothing yet
+	if x.IsPending { // it explains nothing yet
 		v.Observes(condition.Hazard).Flag(setup.Unloaded)
 		v.Change = s.Change()
 	} else {
 		s.Mark(v)
 	}
-	v.On(x.Program, v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program)).OnlyRemedy(undo...)
+	v.On(x.Program(), v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program())).OnlyRemedy()
+	v.Attach(x) // the planner writes its undo
 	if x.Aspect.IsOfService() {
 		v.Flag(setup.OfService)
 	}
 	if x.Unit != "" {
 		v.With(impact.Unit, x.Unit)
 	}
-	_, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
-	return FlagDrift.Complete(checks.Finding(*v)), !stateful || x.Good != ""
+	_, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Setting, "--"))
+	return FlagDrift.Complete(checks.Finding(*v)), !stateful || !x.Good.IsAbsent()
 }
 
-func settingID(x sibling.Change) string {
+func settingID(x drift.Drift) string {
 	switch {
-	case x.Aspect == sibling.Files:
+	case x.Aspect == drift.Files:
 		return path.Base(x.File)
-	case x.Aspect == sibling.MountPaths, x.Aspect == sibling.HostPaths:
-		return "mount-" + path.Base(x.Name)
+	case x.Aspect == drift.MountPaths, x.Aspect == drift.HostPaths:
+		return "mount-" + path.Base(x.Setting)
 	}
-	return strings.ReplaceAll(strings.TrimPrefix(x.Name, "--"), " ", "-")
+	return strings.ReplaceAll(strings.TrimPrefix(x.Setting, "--"), " ", "-")
 }
 
 // describeChange gives a verdict the subject, cause and notes of a change.
-func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
-	ago := checks.Span(max(now.Sub(x.Changed), 0))
+func describeChange(v *checks.Verdict, x drift.Drift, now time.Time) {
+	ago := checks.Span(max(now.Sub(x.At), 0))
 	cause := describeSetting(x, ago)
-	if x.Pending {
+	if x.IsPending {
 		cause = "would not survive a restart, because it " + cause
 	}
 	if len(x.Nodes) > 1 {
 		cause = "on " + checks.List(x.Nodes, 3) + " " + cause
 	}
-	v.WithCause("%s", cause).SaidOf(subject.Process(x.Program, v.Target.Node)).Note(checks.NoteReason, "%s", x.Broken)
+	v.WithCause("%s", cause).SaidOf(subject.Process(x.Program(), v.Target.Node)).Note(checks.NoteReason, "%s", x.Broken)
 	if x.Behind > 0 {
 		v.Note(checks.NoteReason, "the upgrade to 1.%d is half-finished", x.Behind)
 	}
 	switch {
-	case x.Changed.IsZero(), x.Edit == setup.Touched:
+	case x.At.IsZero(), x.Edit == setup.Touched:
 	case x.Loaded:
 		v.Note(checks.NoteReason, "%s was loaded %s ago", cmp.Or(x.File, "the configuration"), ago)
 	default:
@@ -103,45 +105,45 @@ func describeChange(v *checks.Verdict, x sibling.Change, now time.Time) {
 }
 
 // describeSetting continues the name of the instance that has a change.
-func describeSetting(x sibling.Change, ago string) string {
-	show := func(value string) string { return collectors.OneLine(setup.RedactValue(x.Name, value), 120) }
-	value, good, source := show(x.Value), show(x.Good), checks.List(x.GoodFrom, 3)
+func describeSetting(x drift.Drift, ago string) string {
+	show := func(value string) string { return collectors.OneLine(setup.RedactValue(x.Setting, value), 120) }
+	value, good, source := show(x.Present.Text), show(x.Good.Text), checks.List(x.GoodFrom, 3)
 	switch {
 	case x.Edit == setup.Touched && x.Flag != "":
 		return fmt.Sprintf("depends on %s (--%s), which was changed %s ago", x.File, x.Flag, ago)
 	case x.Edit == setup.Touched:
 		return fmt.Sprintf("depends on %s, which was changed %s ago", x.File, ago)
-	case x.Aspect == sibling.MountPaths && x.Value == "":
-		return fmt.Sprintf("has no volumeMount for %s%s", x.Name, whereas(x.Difference, sibling.IsSet))
-	case x.Aspect == sibling.MountPaths:
-		return fmt.Sprintf("has a volumeMount for %s%s", x.Name, whereas(x.Difference, ""))
-	case x.Value == "":
-		return fmt.Sprintf("has no %s%s", x.Name, whereas(x.Difference, good))
-	case x.Good == "" && (source == sibling.UnitFile || source == sibling.Upstream):
-		return fmt.Sprintf("has %s=%s in %s", x.Name, value, x.File)
+	case x.Aspect == drift.MountPaths && x.Present.IsAbsent():
+		return fmt.Sprintf("has no volumeMount for %s%s", x.Setting, whereas(x, drift.IsSet))
+	case x.Aspect == drift.MountPaths:
+		return fmt.Sprintf("has a volumeMount for %s%s", x.Setting, whereas(x, ""))
+	case x.Present.IsAbsent():
+		return fmt.Sprintf("has no %s%s", x.Setting, whereas(x, good))
+	case x.Good.IsAbsent() && (source == drift.UnitFile || source == drift.Upstream):
+		return fmt.Sprintf("has %s=%s in %s", x.Setting, value, x.File)
 	case x.Aspect.IsOfService():
-		return fmt.Sprintf("has %s=%s in %s%s", x.Name, value, x.File, whereas(x.Difference, good))
-	case x.Aspect == sibling.HostPaths:
-		elsewhere := strings.Replace(whereas(x.Difference, good), " it ", " the hostPath ", 1)
-		return fmt.Sprintf("mounts the hostPath %s at %s%s", value, x.Name[strings.Index(x.Name, "/"):], elsewhere)
-	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("has %s=%s%s", x.Name, value, whereas(x.Difference, good))
+		return fmt.Sprintf("has %s=%s in %s%s", x.Setting, value, x.File, whereas(x, good))
+	case x.Aspect == drift.HostPaths:
+		elsewhere := strings.Replace(whereas(x, good), " it ", " the hostPath ", 1)
+		return fmt.Sprintf("mounts the hostPath %s at %s%s", value, x.Setting[strings.Index(x.Setting, "/"):], elsewhere)
+	case x.Aspect == drift.Flags:
+		return fmt.Sprintf("has %s=%s%s", x.Setting, value, whereas(x, good))
 	default:
-		return fmt.Sprintf("has %s: %s%s", x.Name, value, whereas(x.Difference, good))
+		return fmt.Sprintf("has %s: %s%s", x.Setting, value, whereas(x, good))
 	}
 }
 
 // whereas continues a sentence about a setting with the value that it has elsewhere, which is empty if it is not set there.
-func whereas(d sibling.Difference, good string) string {
+func whereas(d drift.Drift, good string) string {
 	var set, unset, valued string
 	switch source := checks.List(d.GoodFrom, 3); {
-	case source == sibling.Kubeadm:
+	case source == drift.Kubeadm:
 		set, unset, valued = ", which kubeadm sets", ", which kubeadm does not set", ", but kubeadm sets it to %s"
-	case source == sibling.LastHealthy, d.Source == baseline.Backup:
+	case source == drift.LastHealthy, d.Source == baseline.Backup:
 		set, unset, valued = ", which was set in "+source, ", which was not set in "+source, ", but it was %s in "+source
-	case source == sibling.Upstream:
+	case source == drift.Upstream:
 		set, unset, valued = ", which is set by default", ", which is not set by default", ", but the default is %s"
-	case source == sibling.UnitFile, d.Source == baseline.NodeSetup:
+	case source == drift.UnitFile, d.Source == baseline.NodeSetup:
 		set, unset, valued = ", which "+source+" sets", ", which "+source+" does not set", ", but "+source+" has %s"
 	default:
 		set, unset, valued = ", which is set on "+source, ", which is not set on "+source, ", but it is %s on "+source
@@ -149,50 +151,50 @@ func whereas(d sibling.Difference, good string) string {
 	switch good {
 	case "":
 		return unset
-	case sibling.IsSet:
+	case drift.IsSet:
 		return set
 	}
 	return strings.Replace(valued, "%s", good, 1)
 }
 
 // mentions lists how an error would refer to a change: by the setting's name, or by the part of its value that is new.
-func mentions(x sibling.Change) (words [][]string) {
+func mentions(x drift.Drift) (words [][]string) {
 	const distinctive = 6 // longer than a boolean or a port
 	table := x.Aspect.Table()
-	if x.Aspect == sibling.PodFields && strings.HasPrefix(x.Name, "env.") { // a variable acts in a pod as in a unit
+	if x.Aspect == drift.PodFields && strings.HasPrefix(x.Setting, "env.") { // a variable acts in a pod as in a unit
 		table = setup.Directives
 	}
-	if entry, listed := setup.LookupService(table, x.Name); listed && x.Value != "" {
-		return entry.Mentions(x.Value)
+	if entry, listed := setup.LookupService(table, x.Setting); listed && !x.Present.IsAbsent() {
+		return entry.Mentions(x.Present.Text)
 	}
-	all := []string{x.Name}
+	all := []string{x.Setting}
 	switch x.Aspect {
-	case sibling.Flags:
-		if name := strings.TrimPrefix(x.Name, "--"); strings.Count(name, "-") > 1 {
+	case drift.Flags:
+		if name := strings.TrimPrefix(x.Setting, "--"); strings.Count(name, "-") > 1 {
 			all = append(all, name)
 		}
-	case sibling.RuntimeConfig:
-		if all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}; strings.Trim(all[0], "abcdefghijklmnopqrstuvwxyz") == "" {
+	case drift.RuntimeConfig:
+		if all = []string{x.Setting[strings.LastIndexByte(x.Setting, '.')+1:]}; strings.Trim(all[0], "abcdefghijklmnopqrstuvwxyz") == "" {
 			all = nil // a plain word, such as address or version, is in any message
 		}
-	case sibling.Files:
+	case drift.Files:
 		all = []string{x.File}
-	case sibling.HostPaths:
-		all = []string{x.Name[strings.Index(x.Name, "/"):]}
-	case sibling.Probes:
-		all = setup.ProbePhrases(x.Name)
-	case sibling.KubeletConfig:
-		all = append(all, setup.Phrase(x.Name))
-	case sibling.PodFields:
-		if all = []string{x.Name[strings.LastIndexByte(x.Name, '.')+1:]}; !strings.Contains(x.Value, ":") || strings.Contains(x.Value, ",") {
-			x.Value = "" // only a single address is more than a common word
+	case drift.HostPaths:
+		all = []string{x.Setting[strings.Index(x.Setting, "/"):]}
+	case drift.Probes:
+		all = setup.ProbePhrases(x.Setting)
+	case drift.KubeletConfig:
+		all = append(all, setup.Phrase(x.Setting))
+	case drift.PodFields:
+		if all = []string{x.Setting[strings.LastIndexByte(x.Setting, '.')+1:]}; !strings.Contains(x.Present.Text, ":") || strings.Contains(x.Present.Text, ",") {
+			x.Present = drift.ValueOf("") // only a single address is more than a common word
 		}
 	}
-	for part := range strings.SplitSeq(strings.Trim(x.Value, "[]"), ",") {
+	for part := range strings.SplitSeq(strings.Trim(x.Present.Text, "[]"), ",") {
 		if _, address, isURL := strings.Cut(part, "://"); isURL {
 			part = address
 		}
-		if len(part) >= distinctive && !setup.HasWord(x.Good, part) && x.Aspect != sibling.MountPaths && x.Edit != setup.Custom && !commonplace(x, part) {
+		if len(part) >= distinctive && !setup.HasWord(x.Good.Text, part) && x.Aspect != drift.MountPaths && x.Edit != setup.Custom && !commonplace(x, part) {
 			all = append(all, part)
 		}
 	}
@@ -206,7 +208,7 @@ func mentions(x sibling.Change) (words [][]string) {
 
 // commonplace reports whether a message can have a word whatever the setting is: the name of a component or a node, or
 // the plain word that a new setting has as its value.
-func commonplace(x sibling.Change, word string) bool {
+func commonplace(x drift.Drift, word string) bool {
 	return slices.Contains(x.Nodes, word) || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz-") == "" &&
 		(strings.HasPrefix(word, "kube") || x.Edit == setup.Added && !strings.Contains(word, "-"))
 }

@@ -53,7 +53,7 @@ func flagDrift(p *checks.Pass) {
 			p.Nothing(t, "there is one %s", r)
 			continue
 		}
-		differ, redacted := drift(is)
+		differ, redacted := differingFlags(is)
 		heavy := slices.DeleteFunc(slices.Clone(differ), func(f string) bool { return !weighty(f) })
 		images := map[string]bool{}
 		for _, i := range is {
@@ -98,9 +98,9 @@ func describeImages(is []cluster.Instance) string {
 	return strings.Join(parts, " and ")
 }
 
-// drift lists the flags in which instances differ, where what is each one's own
+// differingFlags lists the flags in which instances differ, where what is each one's own
 // is left out: its names and addresses. It also lists those that cannot be compared.
-func drift(is []cluster.Instance) (differ, redacted []string) {
+func differingFlags(is []cluster.Instance) (differ, redacted []string) {
 	names := map[string]bool{}
 	for _, i := range is {
 		for f := range i.Flags {

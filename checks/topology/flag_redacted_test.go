@@ -18,7 +18,7 @@ func TestARedactedFlagIsNeitherTheSameNorDifferent(t *testing.T) {
 		{flag + "true", flag + "true", 0, 0},
 		{flag + "…", "", 1, 0},
 	} {
-		differ, redacted := drift([]cluster.Instance{{Flags: cluster.ParseFlags([]string{tc.a})}, {Flags: cluster.ParseFlags([]string{tc.b})}})
+		differ, redacted := differingFlags([]cluster.Instance{{Flags: cluster.ParseFlags([]string{tc.a})}, {Flags: cluster.ParseFlags([]string{tc.b})}})
 		if len(differ) != tc.differ || len(redacted) != tc.redacted {
 			t.Errorf("%+v: got %v as different and %v as redacted", tc, differ, redacted)
 		}

@@ -4,7 +4,9 @@
 //
 // Every step starts as a proposal with its grounds: a kind of evidence, and a clause that states it.
 //
-//   - The finding's check proposes its remedies, and package repair the edit of a fault in a node's file (propose.go).
+//   - The finding's check proposes its remedies. The producers in offer.go add to them or replace them, from what the
+//     judge has attached to the finding: its pods, its controller, the taker of a resource, or a changed setting.
+//   - Package repair proposes the edit of a fault in a node's file (propose.go).
 //   - A service that has failed ever since an edit gets the revert of that edit (propose.go).
 //   - A faulty certificate, kubeconfig or signing key gets its repair (propose_credentials.go).
 //   - A quota, LimitRange, Pod Security label or APF object that was changed just before it began to hold up work is

@@ -162,7 +162,7 @@ func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 // firewall rule, whose repair keeps the webhook's protection.
 func (p planner) withViewOfFirewalls(steps []advice.Step) []advice.Step {
 	overSSH, applies := p.subject.RunOverSSH()
-	if len(p.subject.Finding.Values(owner.UnreachedPort)) == 0 || !applies || slices.ContainsFunc(steps, overSSH.IsSameAs) {
+	if !checks.HasAttachment[owner.UnreachedPort](p.subject.Finding) || !applies || slices.ContainsFunc(steps, overSSH.IsSameAs) {
 		return steps
 	}
 	overSSH.Purpose = "to check the nodes' firewalls"

@@ -5,10 +5,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -91,14 +89,8 @@ func (p planner) stepsOfCheck(x situation.Situation) ([]advice.Step, situation.R
 
 // proposalsFor returns the remedies for a finding of a problem. The problem is zero for a finding without one.
 func (r Run) proposalsFor(f checks.Finding, problem diagnose.Problem) *proposals {
-	remedies := f.Remedies
-	if f.Has(judge.Isolated) {
-		remedies = repair.IsolatedMember
-	} else if c := r.check(f.Check); c != nil {
-		remedies = c.RemediesFor(f)
-	}
 	ps := new(proposals)
-	ps.add(advice.Grounds{Basis: advice.OfCheck}, remedies...)
+	ps.add(advice.Grounds{Basis: advice.OfCheck}, r.RemediesFor(f)...)
 	r.proposeServiceEdit(ps, f, problem)
 	if isSameFinding(f, problem.Root) {
 		r.proposeCredentials(ps, problem)
@@ -112,24 +104,26 @@ func isSameFinding(a, b checks.Finding) bool { return a.Check == b.Check && a.Ta
 // proposeServiceEdit proposes to take back the edit after which a service has failed.
 // Package annotate has linked the two, and has given the finding the edited file.
 func (r Run) proposeServiceEdit(ps *proposals, f checks.Finding, problem diagnose.Problem) {
-	if !f.Has(setup.FileForSteps) {
+	edited, found := checks.Attachment[setup.EditedFile](f)
+	if !found {
 		return
 	}
 	programs, node := diagnose.Locate(f)
 	i := slices.IndexFunc(r.Drifts, func(d drift.Drift) bool {
 		isOfService := d.IsFileEdit() && d.IsOn(node) && slices.Equal(d.Programs, programs)
-		return isOfService && slices.Equal(d.Finding.Values("file"), f.Values("file"))
+		return isOfService && d.File == edited.Path
 	})
 	if i < 0 {
 		return
 	}
 	edit := r.Drifts[i]
+	specific := r.offerFor(f).own
 	isCertain := problem.Confidence == diagnose.Confirmed || f.Has(condition.Fatal)
 	ps.reject("it does not take back the edit of "+edit.File, func(own checks.Remedy) bool {
 		// A check of the node would offer the same edit as its own remedy.
-		isOfMessage := f.Observation.Logged && slices.Contains(f.Remedies, own)
+		isOfMessage := f.Observation.Logged && slices.Contains(specific, own)
 		return !isOfMessage || (isCertain && !isRepairRemedy(own))
 	})
 	evidence := edit.String() + ", and its service has failed ever since"
-	ps.add(advice.Grounds{Basis: advice.EditedService, Evidence: evidence}, edit.Finding.Remedies...)
+	ps.add(advice.Grounds{Basis: advice.EditedService, Evidence: evidence}, r.offerFor(*edit.Finding).own...)
 }

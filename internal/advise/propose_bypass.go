@@ -45,10 +45,13 @@ func (p planner) bypassOf(o *edit.Object) (checks.Remedy, bool) {
 		return onlyWarn(o), true
 	}
 	for _, f := range p.run.Findings {
-		for _, remedy := range f.Remedies {
+		if !f.Status.Bad() {
+			continue
+		}
+		for _, remedy := range p.run.offerFor(f).own {
 			other, isObject := remedy.Action.(*edit.Object)
 			isSameObject := isObject && strings.EqualFold(other.Resource, o.Resource) && other.Name == o.Name
-			if isSameObject && f.Status.Bad() && slices.ContainsFunc(other.Changes, bypassesWebhook) {
+			if isSameObject && slices.ContainsFunc(other.Changes, bypassesWebhook) {
 				return remedy, true
 			}
 		}

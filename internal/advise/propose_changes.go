@@ -27,7 +27,7 @@ func (p planner) proposeBlamedFlag(r *ranking) {
 	if !found {
 		return
 	}
-	if steps := fitRemedies(p.subject.Of(fault), fault.Remedies...); advice.StartsWithCommand(steps) {
+	if steps := fitRemedies(p.subject.Of(fault), p.run.offerFor(fault).own...); advice.StartsWithCommand(steps) {
 		evidence := "the check " + string(fault.Check) + " has found a fault in the blamed flag"
 		r.propose(advice.Grounds{Basis: advice.BlamedFlag, Evidence: evidence}, steps...)
 	}
@@ -127,7 +127,7 @@ func (p planner) changeReverts() []changeRevert {
 // An edit that is the operator's decision, as that of --cluster-cidr is, counts only for a setting that the
 // problem names.
 func (p planner) stepsToRevert(setting linkedDrift) []advice.Step {
-	for _, s := range fitRemedies(p.subject.Of(*setting.Finding), setting.Finding.Remedies...) {
+	for _, s := range fitRemedies(p.subject.Of(*setting.Finding), p.run.offerFor(*setting.Finding).own...) {
 		if _, deletes := deletedObject(s); deletes { // proposeObjectRevert weighs that against a bypass
 			continue
 		}
@@ -144,10 +144,10 @@ func (p planner) stepsToRevert(setting linkedDrift) []advice.Step {
 func (p planner) stepsToRestore(file linkedDrift) []advice.Step {
 	if file.Version.Outdated != nil && file.link.Strength == link.Named {
 		// That step has no command, but no other repair can work without the file.
-		return fitRemedies(p.subject, repair.Replace(*file.Version))
+		return fitRemedies(p.subject, repair.Replace(file.Drift))
 	}
 	commandsFor := func(d drift.Drift) []advice.Step {
-		steps := fitRemedies(p.subject, repair.Replace(*d.Version))
+		steps := fitRemedies(p.subject, repair.Replace(d))
 		return slices.DeleteFunc(steps, func(s advice.Step) bool { return s.Action == nil || !s.CanBePasted() })
 	}
 	steps := commandsFor(file.Drift)

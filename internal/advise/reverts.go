@@ -58,7 +58,7 @@ func Reverts(run Run, o RevertOptions) []Revert {
 		if d.Kind != drift.WholeFile || d.Version.Outdated != nil { // an outdated file has to be written by hand
 			continue
 		}
-		remedy := repair.Replace(*d.Version)
+		remedy := repair.Replace(d)
 		if source := edit.RevertOf(remedy.Action).Replacement; source.IsRemote {
 			source.Text = o.TextOf(d.Good.Text) // the node refuses a text with another digest
 		}

@@ -62,8 +62,8 @@ type Drift struct {
 
 	// Finding reports a Setting.
 	Finding *checks.Finding
-	// Comparison is set for a Setting that was found by comparing the programs on the nodes.
-	Comparison *Comparison
+	// NodeSetting describes a Setting that was found by comparing the programs on the nodes.
+	NodeSetting
 	// Version describes a WholeFile.
 	Version *filecopy.Change
 	// Fault describes a Credential.
@@ -95,17 +95,26 @@ func (d Drift) String() string {
 	if len(d.Nodes) > 0 {
 		name += " on " + checks.List(d.Nodes, 3)
 	}
+	good, present := d.redacted(d.Good), d.redacted(d.Present)
 	switch {
 	case d.Kind == Credential:
 		return name + " " + d.Fault.Problem.clause()
 	case d.Source == baseline.None:
 		return name + " was changed"
-	case d.Kind == Setting && d.Good.IsKnown() && d.Present.IsKnown():
-		return fmt.Sprintf("%s is %s (%s: %s)", name, d.Present, d.Source, d.Good)
+	case d.Kind == Setting && good.IsKnown() && present.IsKnown():
+		return fmt.Sprintf("%s is %s (%s: %s)", name, present, d.Source, good)
 	case d.Present.State == Absent:
 		return name + " is missing"
 	}
 	return fmt.Sprintf("%s differs from %s", name, d.Source)
+}
+
+// redacted returns a value of the drift without its credentials.
+func (d Drift) redacted(v Value) Value {
+	if v.State != Set {
+		return v
+	}
+	return ValueOf(setup.RedactValue(d.Setting, v.Text))
 }
 
 // A List holds the drifts of a result.

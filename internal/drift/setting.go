@@ -8,15 +8,7 @@ import (
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
-
-// A Comparison is what comparing the programs on the nodes has shown about one setting.
-type Comparison struct {
-	Change sibling.Change
-	// All are the changes that the same comparison found. Some may have to be taken back together with this one.
-	All []sibling.Change
-}
 
 // OfFinding returns the drift that a finding reports, if any. programs and node are those that the finding is about.
 func OfFinding(f checks.Finding, programs []condition.Program, node string) (Drift, bool) {
@@ -26,6 +18,12 @@ func OfFinding(f checks.Finding, programs []condition.Program, node string) (Dri
 		s = setup.Suspect(*f.Change)
 	} else if !isLoaded {
 		return Drift{}, false
+	}
+	if d, isCompared := checks.Attachment[Drift](f); isCompared {
+		d.At = s.At
+		d.Finding = &f
+		d.suspect = s
+		return d, true
 	}
 	nodes := f.Values(condition.Node)
 	if node != "" && !slices.Contains(nodes, node) {
@@ -55,13 +53,6 @@ func sourceOf(s setup.Suspect) baseline.Source {
 		return baseline.None
 	}
 	return baseline.UpstreamDefault
-}
-
-// WithComparison returns the drift with the comparison that has found it.
-func (d Drift) WithComparison(c Comparison) Drift {
-	d.Comparison = &c
-	d.Source = c.Change.Source
-	return d
 }
 
 // AsOrigin returns a Setting as the origin that a report names.

@@ -13,6 +13,7 @@ const (
 	Unknown  State = iota
 	Absent         // the setting is not set, or the file does not exist
 	Redacted       // all or part of the value is a stand-in
+	Unread         // the setting is set, to a value that was not kept
 	Set
 )
 
@@ -23,6 +24,12 @@ type Value struct {
 	Text string
 }
 
+// IsSet is the text of a value that is Unread.
+const IsSet = "is set"
+
+// ValueOf returns the value of a setting that was read. An empty text means that it is not set.
+func ValueOf(text string) Value { return valueOf(text, true) }
+
 // valueOf returns the value with a text. isAbsent says whether an empty text means that there is none.
 func valueOf(text string, isAbsent bool) Value {
 	switch {
@@ -30,11 +37,16 @@ func valueOf(text string, isAbsent bool) Value {
 		return Value{State: Absent}
 	case text == "":
 		return Value{State: Unknown}
+	case text == IsSet:
+		return Value{State: Unread, Text: text}
 	case redact.HasStandIn(text):
 		return Value{State: Redacted, Text: text}
 	}
 	return Value{State: Set, Text: text}
 }
+
+// IsAbsent reports whether the setting is known not to be set.
+func (v Value) IsAbsent() bool { return v.State == Absent }
 
 // IsKnown reports whether the value was read, or is known to be absent.
 func (v Value) IsKnown() bool { return v.State == Set || v.State == Absent }

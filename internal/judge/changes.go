@@ -18,7 +18,6 @@ func (j Judge) listChanges(r Result) Result {
 	r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool { // the lists of single views are made anew
 		return f.Check == topology.FlagDrift.ID && f.Observation.Kind == c.ConfigChanged
 	})
-	r.compared = nil
 	r = r.drop("another finding says more about the same object", repeatsObject(r.Findings))
 	if !slices.Contains(j.Checks, topology.FlagDrift) {
 		return r
@@ -34,25 +33,25 @@ func (j Judge) listChanges(r Result) Result {
 	changes := sibling.Read(r.Entities()).Changes(r.Stored())
 	errors := errorsOf(r.Findings)
 	for n, x := range changes {
-		if x.Good != sibling.IsSet && !x.Theirs {
+		if x.Good.State != drift.Unread && !x.Theirs {
 			changes[n].List = setup.RepairOfList(x.Forward(), errors)
 		}
 	}
 	for _, x := range changes {
-		if x.Aspect == sibling.NetworkConfig && !isOnlyChange(x, changes) && slices.ContainsFunc(r.Findings, shadowsWith(x.File)) {
+		if x.Aspect == drift.NetworkConfig && !isOnlyChange(x, changes) && slices.ContainsFunc(r.Findings, shadowsWith(x.File)) {
 			continue
 		}
-		if !trouble && x.Broken == "" && !x.Pending {
+		if !trouble && x.Broken == "" && !x.IsPending {
 			continue
 		}
+		x.Others = changes
 		f, ok := topology.OfChange(x, r.Snapshot.At)
 		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) && !j.AllChanges {
 			continue
 		}
 		if ok || j.AllChanges || hidesObjects(x, r.Findings) {
 			found.Findings = append(found.Findings, f)
-			r.compared = append(r.compared, comparedSetting{f, drift.Comparison{Change: x, All: changes}})
-			if x.Aspect == sibling.NetworkConfig {
+			if x.Aspect == drift.NetworkConfig {
 				r = r.drop("another finding names the setting in that file", repeatsPluginType(x))
 			}
 		}
@@ -76,17 +75,17 @@ func errorsOf(findings []checks.Finding) string {
 }
 
 // isOnlyChange reports whether no other setting differs in a change's file, as after a typo.
-func isOnlyChange(x sibling.Change, all []sibling.Change) bool {
-	return !slices.ContainsFunc(all, func(y sibling.Change) bool { return y.File == x.File && y.Name != x.Name })
+func isOnlyChange(x drift.Drift, all drift.List) bool {
+	return !slices.ContainsFunc(all, func(y drift.Drift) bool { return y.File == x.File && y.Setting != x.Setting })
 }
 
 // repeatsPluginType matches the finding that a CNI file is unusable, if a change is of the type of a plugin in it.
 // A file that hides another one keeps its finding, because that has a repair.
-func repeatsPluginType(x sibling.Change) func(checks.Finding) bool {
+func repeatsPluginType(x drift.Drift) func(checks.Finding) bool {
 	return func(f checks.Finding) bool {
 		s, ok := setup.SuspectOf(f)
 		isOnNode := slices.Contains(x.Nodes, f.Observation.Entity.Node)
-		return ok && s.Setting == x.File && isOnNode && !f.Has(setup.Shadows) && strings.HasSuffix("."+x.Name, ".type")
+		return ok && s.Setting == x.File && isOnNode && !f.Has(setup.Shadows) && strings.HasSuffix("."+x.Setting, ".type")
 	}
 }
 
@@ -104,9 +103,9 @@ func isMentioned(change checks.Finding, mentions []setup.Mentions) bool {
 
 // hidesObjects reports whether a change moved the API server's keys in etcd, and even the administrator's binding is gone.
 // Without that sign, an added flag that stored data depends on is no suspect, as its removal would hide the data.
-func hidesObjects(x sibling.Change, findings []checks.Finding) bool {
-	flag, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Name, "--"))
-	selectsData := stateful && flag.Spread == cluster.Unique && x.Program == c.APIServer
+func hidesObjects(x drift.Drift, findings []checks.Finding) bool {
+	flag, stateful := cluster.LookupStatefulFlag(strings.TrimPrefix(x.Setting, "--"))
+	selectsData := stateful && flag.Spread == cluster.Unique && x.Program() == c.APIServer
 	return selectsData && slices.ContainsFunc(findings, func(f checks.Finding) bool {
 		return f.Observation.Kind == c.ReadsFail && f.Has(c.Denied)
 	})

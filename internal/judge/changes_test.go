@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	setupchecks "github.com/ktriage/ktriage/checks/setup"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func suspected(check *checks.Check, s setup.Suspect) checks.Finding {
@@ -49,7 +49,10 @@ func TestAMistypedPluginIsReportedAsItsSetting(t *testing.T) {
 		"another node":          {"plugins[0].type", unusable("cp-2"), false},
 		"a file that hides one": {"plugins[0].type", unusable("cp-1").Flag(setup.Shadows), false},
 	} {
-		x := sibling.Change{Difference: sibling.Difference{Name: tt.setting, File: file}, Nodes: []string{"cp-1"}}
+		x := drift.Drift{
+			Address: drift.Address{Nodes: []string{"cp-1"}, File: file, Setting: tt.setting},
+			Present: drift.ValueOf(""), Good: drift.ValueOf(""), Changed: true,
+		}
 		if got := repeatsPluginType(x)(checks.Finding(*tt.finding)); got != tt.want {
 			t.Errorf("%s: got %t", name, got)
 		}

@@ -13,23 +13,11 @@ import (
 // One of several viewpoints lists only its settings, because the others are compared across nodes.
 func (j Judge) listDrifts(r Result) Result {
 	r.Drifts = DriftsIn(r.Findings)
-	for _, c := range r.compared {
-		isReported := func(d drift.Drift) bool { return d.Comparison == nil && d.IsReportedBy(c.finding) }
-		if i := slices.IndexFunc(r.Drifts, isReported); i >= 0 {
-			r.Drifts[i] = r.Drifts[i].WithComparison(c.comparison)
-		}
-	}
 	if j.OneOfSeveral {
 		return r
 	}
 	r.Drifts = slices.Concat(r.Drifts, r.fileEditsOfViews(), j.fileDrifts(r), r.credentialDrifts())
 	return r
-}
-
-// A comparedSetting is a finding of listChanges, with the comparison behind it.
-type comparedSetting struct {
-	finding    checks.Finding
-	comparison drift.Comparison
 }
 
 // DriftsIn returns the drifts that findings report.

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
 
-// Isolated marks the finding of an etcd member that is cut off from a cluster which has a leader.
-const Isolated condition.Flag = "isolated-member"
+// Isolated is attached to the finding of an etcd member that is cut off from a cluster which has a leader.
+type Isolated struct{}
 
 // isolate corrects a member's own view: if it finds no majority while the cluster has a leader, it is the one that is
 // cut off. The check that reports that view sees only its node.
@@ -31,7 +31,7 @@ func (Judge) isolate(r Result) Result {
 				WithCause("this etcd member is isolated and has no leader, although %s", proof).
 				Note(checks.NoteReason, "the member cannot reach %s", checks.List(f.Values(condition.Address), 4))
 			f.Observation.Blames = ""
-			f.Marks = append(slices.Clip(f.Marks), string(Isolated))
+			f.Revise().Attach(Isolated{})
 			r.Findings[i] = f
 		}
 	}

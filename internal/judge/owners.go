@@ -16,7 +16,7 @@ func (Judge) askOwners(r Result) Result {
 		r.Findings = owner.Explain(r.Findings, r.Diagnosis.Problems, seen.Logs)
 	}
 	if r.Operators != nil {
-		r.Findings, r.Controllers = owner.Follow(r.Snapshot, r.Findings, r.Diagnosis.Problems, *r.Operators)
+		r.Findings = owner.Follow(r.Snapshot, r.Findings, r.Diagnosis.Problems, *r.Operators)
 		r.Findings = owner.ExplainQueue(r.Findings, r.Operators.Queued)
 	}
 	return r

@@ -40,7 +40,7 @@ func isRefusedByEtcd(f checks.Finding) bool {
 
 func blameReconnect(cause, root *checks.Finding, node string, age time.Duration) {
 	cause.Observation.Says = c.NamesCause
-	cause.Marks = append(slices.Clip(cause.Marks), string(link.ServerIsBack))
+	cause.Revise().Attach(link.ServerIsBack{})
 	cause.Revise().WithCause("it has not yet reconnected to etcd, which started %s ago and is healthy", checks.Span(age))
 	if cause != root {
 		diagnose.Explain(cause, root, "etcd on "+node)

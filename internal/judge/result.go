@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/model/entity"
@@ -36,11 +35,7 @@ type Result struct {
 	Diagnosis     diagnose.Diagnosis // of the findings that are not suppressed
 	diagnosedFrom []checks.Finding   // Findings when those three were set
 
-	Drifts   drift.List        // what differs from a good state
-	compared []comparedSetting // the part of it that listChanges has found
-
-	// Controllers are the examined ones that bear on a finding. Package annotate turns them into steps.
-	Controllers []owner.Controller
+	Drifts drift.List // what differs from a good state
 
 	LookBack *LookBack // nil for loose files
 	Pending  pending.Table

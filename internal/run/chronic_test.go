@@ -179,7 +179,7 @@ func firstRepair(t *testing.T, script string, further ...*checks.Check) string {
 		Checks: append(further, pods.Unschedulable),
 	})
 	var commands []string
-	for _, step := range r.Diagnosis.Problems[0].Root.Remedies {
+	for _, step := range remediesOf(r, r.Diagnosis.Problems[0].Root) {
 		if step.Role.Or(step.Risk) != checks.Repair {
 			continue
 		}

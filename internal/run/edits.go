@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/advise"
 	"github.com/ktriage/ktriage/internal/live/journal"
 )
 
@@ -46,7 +46,7 @@ func (s Spec) reportEdits(_ context.Context, r Result) Result {
 		for _, e := range s.Edits {
 			target := collectors.Target{Component: collectors.Cluster, Name: "edit/" + e.ID}
 			v := p.Warn(target, "edit %s of %s is unfinished: ktriage fix ended while %s it", e.ID, e.Target, e.Stage)
-			repair.EndUnfinishedEdit(v, e.ID)
+			v.Attach(advise.UnfinishedEdit{ID: e.ID})
 		}
 	}
 	return Result{Checks: []*checks.Check{host.EditUnfinished}, Findings: s.check(r.Snapshot, []*checks.Check{&c}).Findings}

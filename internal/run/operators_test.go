@@ -188,7 +188,8 @@ func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 			"is scaled to 0 replicas, so calls to ValidatingWebhookConfiguration guard fail", scaleUp, diagnose.Confirmed},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			problems := evaluateOperator(t, tt.script).Diagnosis.Problems
+			r := evaluateOperator(t, tt.script)
+			problems := r.Diagnosis.Problems
 			if len(problems) != 1 {
 				t.Fatalf("got %d problems, want 1", len(problems))
 			}
@@ -196,8 +197,8 @@ func TestAFindingIsFollowedToItsWorkload(t *testing.T) {
 			if want := "Deployment db/op " + tt.cause; !strings.HasPrefix(p.Root.Summary, want) {
 				t.Errorf("got %q, want it to start with %q", p.Root.Summary, want)
 			}
-			if len(p.Root.Remedies) == 0 || commandOf(p.Root.Remedies[0]) != tt.command {
-				t.Errorf("got remedies %+v, want %q first", p.Root.Remedies, tt.command)
+			if steps := remediesOf(r, p.Root); len(steps) == 0 || commandOf(steps[0]) != tt.command {
+				t.Errorf("got remedies %+v, want %q first", steps, tt.command)
 			}
 			if p.Confidence != tt.confidence || len(p.Candidates) > 0 {
 				t.Errorf("got %s with the suspects %v, want %s and none", p.Confidence, p.Candidates, tt.confidence)
@@ -254,7 +255,7 @@ func TestALogGetsNoPermissionGranted(t *testing.T) {
 	// kubectl create role would resolve "secret" to Secrets.
 	line := strings.NewReplacer(`"backups"`, `"secret"`, `"db.example.com"`, `""`).Replace(fmt.Sprintf(deniedList, "op"))
 	r := evaluateOperator(t, operatorLease(operatorPod+"_1", time.Minute, time.Second)+operatorWorkload(1, podReady)+operatorLog(4, line))
-	steps := first(t, r).Remedies
+	steps := remediesOf(r, first(t, r))
 	if slices.ContainsFunc(steps, func(r checks.Remedy) bool { return r.Command != "" && r.Risk != checks.ReadOnly }) {
 		t.Errorf("got %+v, want only commands that read", steps)
 	}
@@ -274,14 +275,16 @@ func TestAHoldersNamesakeIsNotFollowed(t *testing.T) {
 }
 
 func TestTheRepairOfAGuessedWorkloadHasConditions(t *testing.T) {
-	step := first(t, evaluateOperator(t, operatorLease("", time.Hour, 2*time.Minute)+operatorWorkload(0, ""))).Remedies[0]
+	r := evaluateOperator(t, operatorLease("", time.Hour, 2*time.Minute)+operatorWorkload(0, ""))
+	step := remediesOf(r, first(t, r))[0]
 	if step.If != "Deployment db/op is the controller in question" || step.Unless != "it was stopped on purpose" {
 		t.Errorf("got %+v, want both conditions", step)
 	}
 }
 
 func TestAWebhookThatRejectsItsOwnPodsIsNarrowedFirst(t *testing.T) {
-	steps := evaluateOperator(t, operatorWebhook("pods")+operatorWorkload(0, "")).Diagnosis.Problems[0].Root.Remedies
+	r := evaluateOperator(t, operatorWebhook("pods")+operatorWorkload(0, ""))
+	steps := remediesOf(r, r.Diagnosis.Problems[0].Root)
 	repairs := slices.DeleteFunc(slices.Clone(steps), func(r checks.Remedy) bool { return r.Risk == checks.ReadOnly })
 	if len(repairs) < 2 || !strings.Contains(commandOf(repairs[0]), `NotIn, values: ["db"]`) || !strings.HasSuffix(commandOf(repairs[1]), "replicas=1") || !repairs[1].Then {
 		t.Errorf("got %+v, want the exemption and then the scale-up", repairs)

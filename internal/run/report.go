@@ -125,7 +125,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	if spec.oneOfSeveral {
 		result = spec.withNodes(ctx, own, nodes)
 	}
-	result = spec.withTakerSteps(ctx, result, own.Snapshot)
+	result = spec.traceTakers(ctx, result, own.Snapshot)
 	p.Done()
 	env.noteProbe(spec.Probe)
 	m := capture.Meta{

@@ -48,6 +48,7 @@ func (env *Env) listReverts(result, own Result, logins map[string]string) []Reve
 	}
 	run := advise.Run{
 		Snapshot:  result.Snapshot,
+		Views:     result.Snapshots(),
 		Checks:    result.Checks,
 		Findings:  result.Findings,
 		Diagnosis: result.Diagnosis,

@@ -25,7 +25,7 @@ func (s Spec) origins(ctx context.Context, r Result) Result {
 	for _, p := range r.Diagnosis.Problems {
 		r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}] = t.Problem(p, r.Pending.Groups)
 	}
-	r = annotate.WithPodSteps(r, t)
+	r = annotate.TracePods(r, t)
 	if s.Recorder != nil {
 		t.Table(&r.Pending) // for ktriage pending --from
 	}
@@ -35,12 +35,12 @@ func (s Spec) origins(ctx context.Context, r Result) Result {
 // takerTimeout is longer than that of other follow-ups, because the taker slows the API down.
 const takerTimeout = 10 * time.Second
 
-// withTakerSteps reads the workload of a pod that takes etcd's disk. Only the result of all viewpoints names that pod.
-func (s Spec) withTakerSteps(ctx context.Context, r Result, own *collectors.Snapshot) Result {
+// traceTakers reads the workload of a pod that takes etcd's disk. Only the result of all viewpoints names that pod.
+func (s Spec) traceTakers(ctx context.Context, r Result, own *collectors.Snapshot) Result {
 	ctx, cancel := s.bound(ctx, takerTimeout)
 	defer cancel()
 	s.oneOfSeveral = false
-	return annotate.WithTakerSteps(s.judge(), r, s.tracer(ctx, own))
+	return annotate.TraceTakers(s.judge(), r, s.tracer(ctx, own))
 }
 
 // TracePending adds the origins to a table of pending pods.

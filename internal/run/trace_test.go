@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise"
 )
 
 func TestAHealthyClusterIsNotTraced(t *testing.T) {
@@ -31,7 +32,8 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 		stage := newStage(t, name)
 		s := stage.spec()
 		s.Replay = &stage.Meta
-		root := Evaluate(t.Context(), s).Diagnosis.Problems[0].Root
+		result := Evaluate(t.Context(), s)
+		root := result.Diagnosis.Problems[0].Root
 		if strings.Contains(root.Summary, "control-plane") {
 			t.Errorf("%s: %s", name, root.Summary)
 		}
@@ -41,10 +43,10 @@ func TestDoctorHasTheStepsOfPending(t *testing.T) {
 			}
 			return r.Command
 		}
-		rs, repairs := root.Remedies, strings.Split(want, "\n")
+		rs, repairs := remediesOf(result, root), strings.Split(want, "\n")
 		isWanted := func(r checks.Remedy, prefix string) bool { return strings.HasPrefix(commandOf(r), prefix) }
 		last := len(repairs)
-		if !root.OwnRemediesOnly || len(rs) != last+1 || !slices.EqualFunc(rs[:last], repairs, isWanted) || rs[last].Role != checks.Verify {
+		if len(rs) != last+1 || !slices.EqualFunc(rs[:last], repairs, isWanted) || rs[last].Role != checks.Verify {
 			t.Errorf("%s: got %+v, want %q and its verification", name, rs, want)
 		}
 	}
@@ -55,8 +57,9 @@ func TestRejectedPodsGetTheRepairOfPending(t *testing.T) {
 	s := stage.spec()
 	s.Replay = &stage.Meta
 	var got []string
-	for _, f := range Evaluate(t.Context(), s).Diagnosis.Problems[0].Findings() {
-		for _, r := range f.Remedies {
+	result := Evaluate(t.Context(), s)
+	for _, f := range result.Diagnosis.Problems[0].Findings() {
+		for _, r := range remediesOf(result, f) {
 			if r.Action != nil && r.Cost.GivesUp != "" {
 				got = append(got, strings.Join(r.Action.Args(), " "))
 			}
@@ -65,4 +68,9 @@ func TestRejectedPodsGetTheRepairOfPending(t *testing.T) {
 	if want := "fix object resourcequota/small -n shop --set spec.hard.pods="; len(got) != 1 || !strings.HasPrefix(got[0], want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+// remediesOf returns what the planner offers for a finding of a result.
+func remediesOf(r Result, f checks.Finding) []checks.Remedy {
+	return advise.Run{Snapshot: r.Snapshot, Checks: r.Checks}.RemediesFor(f)
 }

@@ -1,4 +1,5 @@
-// Package annotate adds evidence, remedies and origins to the problems of a diagnosis. It changes no status, cause or order.
+// Package annotate adds evidence and origins to the problems of a diagnosis. It changes no status, cause, order or remedy.
+// What the planner needs of that evidence is attached to the findings.
 package annotate
 
 import (
@@ -26,7 +27,6 @@ var annotations = []func(result) result{
 
 // Problems annotates the problems of a result that the judge has decided.
 func Problems(j judge.Judge, r judge.Result) judge.Result {
-	r = withRemedies(r)
 	for _, annotate := range annotations {
 		r = annotate(result{j.Diagnose(r), j.OnNode, j.OneOfSeveral}).Result
 	}

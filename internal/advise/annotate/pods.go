@@ -1,92 +1,122 @@
 package annotate
 
 import (
+	"cmp"
 	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/checks/leases"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/trace"
+	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
-// WithPodSteps gives the findings about Pending and rejected pods the steps that ktriage pending has for those pods.
-func WithPodSteps(r judge.Result, t *trace.Tracer) judge.Result {
+// These values are attached to the findings about pods that do not start.
+type (
+	// RejectedPods are those that the API server does not admit.
+	RejectedPods struct{ Group pending.Group }
+	// ControllerPods are those of a finding's controller, for which the scheduler finds no node.
+	ControllerPods struct{ Group pending.Group }
+	// PendingPods are those that wait because of the root of a problem.
+	PendingPods struct {
+		Group pending.Group
+		// NeedReopening says that they only need their nodes to be reopened.
+		NeedReopening bool
+		// WaitForClaim says that the root is about their claim.
+		WaitForClaim bool
+	}
+	// An Intruder is the one pod that holds the Lease of the scheduler or the controller manager. Its Workload may be nil.
+	Intruder struct {
+		Pod      *corev1.Pod
+		Workload objects.Object
+	}
+)
+
+// TracePods attaches to findings the pods that they are about, with what the tracer has read of them.
+func TracePods(r judge.Result, t *trace.Tracer) judge.Result {
 	r.Findings = slices.Clone(r.Findings)
 	for i := range r.Findings {
-		addStepsForRejectedPods(&r.Findings[i], r.Pending, t)
-		addStepsForControllerPod(&r.Findings[i], r.Pending, t)
-		addStepForIntruder(&r.Findings[i], t.PodsNamed, t.WorkloadOf)
+		f := &r.Findings[i]
+		traceRejectedPods(f, r.Pending, t)
+		traceControllerPods(f, r.Pending, t)
+		traceIntruder(f, t.PodsNamed, t.WorkloadOf)
 	}
 	for _, p := range r.Diagnosis.Problems {
 		if root := r.IndexOf(p.Root); root >= 0 {
-			setStepsForExamplePod(&r.Findings[root], p, r.Pending, t)
+			tracePendingPods(&r.Findings[root], p, r.Pending, t)
 		}
 	}
 	return r
 }
 
-func addStepsForRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tracer) {
+func traceRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tracer) {
 	if f.Observation.Kind != condition.PodsRejected || !f.Status.Bad() {
 		return
 	}
-	group, found := table.Rejected(f.Target.Name)
-	if !found {
-		return
-	}
-	if repairs := slices.DeleteFunc(redact.Value(adviseAll(group, table, t).Admit()), isRedacted); len(repairs) > 0 {
-		// The check's own steps only look for what these repair.
-		setRemedies(f, f.Remedies, repairs)
+	if group, found := table.Rejected(f.Target.Name); found {
+		f.Revise().Attach(RejectedPods{adviseAll(group, table, t)})
 	}
 }
 
-// addStepsForControllerPod puts the edit first that gets a controller's pod scheduled. A webhook that rejects the new pods of
-// its own backend keeps its steps, because it must be narrowed before that.
-func addStepsForControllerPod(f *checks.Finding, table pending.Table, t *trace.Tracer) {
-	for _, pod := range f.Values(owner.UnschedulablePod) {
-		takeMark(f, owner.UnschedulablePod.Mark(pod))
-		group, found := table.Advise(pod)
-		if !found || f.Has(condition.BlocksOwnBackend) {
+// traceControllerPods leaves out a webhook that rejects the new pods of its own backend, because it must be narrowed first.
+func traceControllerPods(f *checks.Finding, table pending.Table, t *trace.Tracer) {
+	for _, pod := range checks.Attachments[owner.UnschedulablePod](*f) {
+		if group, found := table.Advise(pod.Namespace + "/" + pod.Name); found && !f.Has(condition.BlocksOwnBackend) {
+			f.Revise().Attach(ControllerPods{t.Advise(group)})
+		}
+	}
+}
+
+func traceIntruder(f *checks.Finding, podsNamed func(string) []*corev1.Pod, workloadOf func(*corev1.Pod) objects.Object) {
+	holders := f.Values(leases.HolderKey)
+	if len(holders) != 1 || !f.Status.Bad() || !command.Usable(holders[0]) {
+		return
+	}
+	found := podsNamed(holders[0])
+	if len(found) != 1 {
+		return
+	}
+	if kind := pods.OwnerOf(found[0]).Kind; kind == "Deployment" || kind == "StatefulSet" {
+		f.Revise().Attach(Intruder{found[0], workloadOf(found[0])})
+	}
+}
+
+// tracePendingPods follows the example pod of the first finding whose pod waits for the root itself.
+func tracePendingPods(root *checks.Finding, p diagnose.Problem, table pending.Table, t *trace.Tracer) {
+	kind := p.Root.Observation.Kind
+	isOfClaim := kind == condition.ClaimPending || kind == condition.StorageClassMissing
+	isOfEvent := kind == condition.ObjectMissing || kind == condition.ImageUnavailable
+	for _, f := range p.Findings() {
+		example := cmp.Or(f.Values(pending.ExamplePod)...)
+		waitsForRoot := isOfClaim || (f.Check == p.Root.Check && f.Target.Is(p.Root.Target))
+		if isOfEvent {
+			waitsForRoot = p.Root.Target.Name == example
+		}
+		if example == "" || !waitsForRoot {
 			continue
 		}
-		steps := redact.Value(t.Advise(group).Steps())
-		if len(steps) > 0 && steps[0].Action != nil && !slices.ContainsFunc(steps, isRedacted) {
-			f.Remedies = withBackendRemedies(*f, steps, nil)
+		group, found := table.Advise(example)
+		if !found {
+			return
 		}
-	}
-}
-
-func setStepsForExamplePod(root *checks.Finding, p diagnose.Problem, table pending.Table, t *trace.Tracer) {
-	findings := p.Findings()
-	i := slices.IndexFunc(findings, func(f checks.Finding) bool { return lendsSteps(f, p.Root) })
-	if i < 0 {
+		waiting := PendingPods{Group: group, WaitForClaim: isOfClaim}
+		if f.Has(identity.OfNodes) {
+			_, waiting.NeedReopening = group.Reopening()
+		}
+		if !waiting.NeedReopening {
+			waiting.Group = adviseAll(group, table, t)
+		}
+		root.Revise().Attach(waiting)
 		return
-	}
-	group, found := table.Advise(findings[i].Values(pending.ExamplePod)[0])
-	if !found {
-		return
-	}
-	var steps []checks.Remedy
-	replacesOwn := false
-	if findings[i].Has(identity.OfNodes) {
-		steps, replacesOwn = group.Reopening()
-	}
-	if !replacesOwn {
-		steps = adviseAll(group, table, t).Steps()
-	}
-	steps = redact.Value(steps)
-	repairsByCommand := func(r checks.Remedy) bool {
-		return r.Role.Or(r.Risk) == checks.Repair && (r.Action != nil || r.Command != "")
-	}
-	if isOfClaim(p.Root) && p.Root.Observation.Logged && !slices.ContainsFunc(steps, repairsByCommand) {
-		return // the catalogue's advice is the more exact
-	}
-	if len(steps) > 0 && !slices.ContainsFunc(steps, isRedacted) {
-		setRemedies(root, steps)
 	}
 }
 
@@ -99,27 +129,4 @@ func adviseAll(group pending.Group, table pending.Table, t *trace.Tracer) pendin
 		}
 	}
 	return group
-}
-
-// isRedacted reports whether a remedy would write a stand-in to the cluster.
-func isRedacted(r checks.Remedy) bool {
-	return redact.HasStandIn(r.Command) || (r.Action != nil && slices.ContainsFunc(r.Action.Args(), redact.HasStandIn))
-}
-
-// lendsSteps reports whether the steps for f's example pod repair the root of its problem.
-func lendsSteps(f, root checks.Finding) bool {
-	example := f.Values(pending.ExamplePod)
-	switch kind := root.Observation.Kind; {
-	case len(example) == 0:
-		return false
-	case kind == condition.ObjectMissing, kind == condition.ImageUnavailable: // an Event of that pod
-		return root.Target.Name == example[0]
-	case isOfClaim(root):
-		return true
-	}
-	return f.Check == root.Check && f.Target.Is(root.Target)
-}
-
-func isOfClaim(f checks.Finding) bool {
-	return f.Observation.Kind == condition.ClaimPending || f.Observation.Kind == condition.StorageClassMissing
 }

@@ -11,12 +11,12 @@ import (
 	setupchecks "github.com/ktriage/ktriage/checks/setup"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // resultWith returns a result that has one problem, and some changes beside it.
@@ -31,7 +31,10 @@ func resultWith(now time.Time, root checks.Finding, changes ...checks.Finding) r
 func TestASpecificErrorNamesTheRecentChangesOfItsInstance(t *testing.T) {
 	now := time.Now()
 	change := func(p c.Program, name string, edit setup.Edit, ago time.Duration, nodes ...string) checks.Finding {
-		f, _ := topology.OfChange(sibling.Change{Program: p, Nodes: nodes, Edit: edit, Difference: sibling.Difference{Name: name, Value: "1", Changed: now.Add(-ago)}}, now)
+		f, _ := topology.OfChange(drift.Drift{
+			Address: drift.Address{Programs: []c.Program{p}, Nodes: nodes, Setting: name},
+			Present: drift.ValueOf("1"), Good: drift.ValueOf(""), Changed: true, Edit: edit, At: now.Add(-ago),
+		}, now)
 		f.Revise().WithDescription(checks.Description{Cause: name, Change: f.Change})
 		return f
 	}

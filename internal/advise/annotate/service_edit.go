@@ -34,7 +34,7 @@ func nameEditedFiles(r result) result {
 		edited := edits[i].Finding
 		v := r.Findings[root].Revise()
 		v.Marks = slices.Clone(v.Marks)
-		v.Flag(setup.FileForSteps)
+		v.Attach(setup.EditedFile{Path: edits[i].File})
 		v.With("file", edited.Values("file")...)
 		v.With(impact.Unit, edited.Values(impact.Unit)...)
 	}

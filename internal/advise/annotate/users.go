@@ -2,7 +2,6 @@ package annotate
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -49,13 +48,37 @@ func nameUsers(r result) result {
 			}
 			f := &r.Findings[root]
 			if taker, found := describeUsers(f, members[local], u); found && isCause {
-				r.nameTaker(f, taker, u.Node)
+				nameTaker(f, Taker{taker, u.Node})
 			} else if isCause && f.Has(condition.Bottleneck) && p.Condition != condition.Defragmenting { // its client may be anywhere
-				r.keepRepairs(f)
+				f.Revise().Attach(SampledNode{})
 			}
 		}
 	}
 	return r
+}
+
+// SampledNode is attached to a bottleneck whose node the run has sampled, and on which nobody takes the resource.
+type SampledNode struct{}
+
+// A Taker is attached to a finding once for each node on which it takes the resource that is short.
+type Taker struct {
+	hostchecks.Taker
+	Node string
+}
+
+// nameTaker puts the taker of a resource into a finding. On further nodes, only the same one is named.
+func nameTaker(f *checks.Finding, taker Taker) {
+	named := checks.Attachments[Taker](*f)
+	switch {
+	case len(named) == 0 && len(f.Values(condition.Taker))+len(f.Values(impact.Unit)) == 0:
+		f.Marks = slices.Clone(f.Marks)
+		f.Revise().With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit())
+	case len(named) == 0, named[0].Name() != taker.Name():
+		return
+	case slices.ContainsFunc(named, func(other Taker) bool { return other.Node == taker.Node }):
+		return
+	}
+	f.Revise().Attach(taker).Note(checks.NoteReason, "on %s, %s", taker.Node, taker.Taker)
 }
 
 func showsIOWait(f checks.Finding) bool {
@@ -72,42 +95,6 @@ func ownNodeFirst(usages []judge.Usage, f checks.Finding) []judge.Usage {
 		}
 	}
 	return append(own, others...)
-}
-
-// keepRepairs drops the steps that would look at a node which the run has sampled.
-func (r result) keepRepairs(f *checks.Finding) {
-	if i := slices.IndexFunc(r.Checks, func(c *checks.Check) bool { return c.ID == f.Check }); i >= 0 {
-		f.Remedies = slices.DeleteFunc(slices.Clone(r.Checks[i].RemediesFor(*f)), func(x checks.Remedy) bool { return x.Role.Or(x.Risk) == checks.Inspect })
-		f.OwnRemediesOnly = true
-	}
-}
-
-// nameTaker puts the taker of a resource into a finding, and the step against it first. On further nodes, only the same one is named.
-func (r result) nameTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
-	if slices.Contains(f.Values(condition.Taker), taker.Name()) {
-		addNodeOfTaker(f, taker, node)
-	}
-	if len(f.Values(condition.Taker))+len(f.Values(impact.Unit)) > 0 {
-		return
-	}
-	r.keepRepairs(f)
-	f.Marks, f.Remedies = slices.Clone(f.Marks), slices.Concat([]checks.Remedy{taker.Remedy(node)}, f.Remedies)
-	f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker).With(condition.Taker, taker.Name()).With(impact.Unit, taker.Unit()).With(takerPod, taker.StoppablePod())
-}
-
-// addNodeOfTaker names a further node of a finding's taker. A step with a command stays on the first node: a service that
-// is busy on all of them may be one that the cluster depends on.
-func addNodeOfTaker(f *checks.Finding, taker hostchecks.Taker, node string) {
-	step := f.Remedies[0]
-	nodes := strings.Split(step.On, ",")
-	if slices.Contains(nodes, node) {
-		return
-	}
-	f.Revise().Note(checks.NoteReason, "on %s, %s", node, taker)
-	if step.Command == "" {
-		step.On = strings.Join(slices.Sorted(slices.Values(append(nodes, node))), ",")
-		f.Remedies = slices.Concat([]checks.Remedy{step}, f.Remedies[1:])
-	}
 }
 
 // describeUsers lists the users of what a finding is short of, and returns the one who takes most of it.

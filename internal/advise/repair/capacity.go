@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // A capacity is a setting that stops what runs if it leaves less room than is in use.
@@ -37,27 +37,27 @@ func (c capacity) effective(value string) string {
 	return cmp.Or(value, c.unset)
 }
 
-func (c capacity) precondition(x sibling.Change) string {
-	return fmt.Sprintf(fits[c.kind], c.effective(x.Good))
+func (c capacity) precondition(x drift.Drift) string {
+	return fmt.Sprintf(fits[c.kind], c.effective(x.Good.Text))
 }
 
 // lowersCapacity reports whether undoing a change may leave less room than there is now.
-func lowersCapacity(x sibling.Change) (capacity, bool) {
-	setting := x.Name
+func lowersCapacity(x drift.Drift) (capacity, bool) {
+	setting := x.Setting
 	if setting == "memory limit" {
 		setting = setup.MemoryLimit
 	}
-	row, _ := setup.Lookup(x.Program, setting)
+	row, _ := setup.Lookup(x.Program(), setting)
 	c := capacity{row.Hazard.Capacity, row.Unset, row.Hazard.Guard == setup.FitsUse}
-	if c.kind == setup.NoCapacity || x.Pending {
+	if c.kind == setup.NoCapacity || x.IsPending {
 		return capacity{}, false
 	}
 	if c.kind == setup.EvictionThreshold {
 		// An absent threshold counts as none, since it has no default while another signal is set.
-		return c, setup.MayRaiseThreshold(setup.Change{From: x.Value, To: c.effective(x.Good)})
+		return c, setup.MayRaiseThreshold(setup.Change{From: x.Present.Text, To: c.effective(x.Good.Text)})
 	}
-	present, presentErr := resource.ParseQuantity(c.effective(x.Value))
-	restored, restoredErr := resource.ParseQuantity(c.effective(x.Good))
+	present, presentErr := resource.ParseQuantity(c.effective(x.Present.Text))
+	restored, restoredErr := resource.ParseQuantity(c.effective(x.Good.Text))
 	switch {
 	case restoredErr != nil: // a list, as in cpu=1,memory=1Gi
 		return c, true

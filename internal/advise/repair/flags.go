@@ -11,10 +11,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
@@ -178,18 +178,20 @@ func (p faultyPod) restoreFlag(name, errors string) checks.Remedy {
 
 // likeReplicas gives a flag the replicas' value, which is empty if they lack it. A list keeps the entries that are not at fault.
 func (p faultyPod) likeReplicas(name, value, errors, title string) checks.Remedy {
-	x := sibling.Change{Program: condition.Program(p.component)}
-	x.Difference = sibling.Difference{Name: "--" + name, Value: p.flags[name], Good: value}
+	x := drift.Drift{
+		Address: drift.Address{Programs: []condition.Program{condition.Program(p.component)}, Setting: "--" + name},
+		Present: drift.ValueOf(p.flags[name]), Good: drift.ValueOf(value), Changed: true,
+	}
 	x.List = setup.RepairOfList(x.Forward(), errors)
 	x = restored(x)
-	if len(x.List.Undecided) > 0 || setup.Opens(x.Program, x.Back(), func(flag string) string { return p.flags[flag] }) {
+	if len(x.List.Undecided) > 0 || setup.Opens(x.Program(), x.Back(), func(flag string) string { return p.flags[flag] }) {
 		return checks.Remedy{}
 	}
 	if len(x.List.Edits) > 0 {
 		title = restoringEntries(x)
 	}
-	change := setFlag(name, x.Good)
-	if x.Good == "" {
+	change := setFlag(name, x.Good.Text)
+	if x.Good.IsAbsent() {
 		change = removeFlag(name)
 	}
 	r := p.edit(title, change)

@@ -9,17 +9,17 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 	"github.com/ktriage/ktriage/internal/model/putback"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // Replace returns the remedy that repairs a file from its good version.
-func Replace(x filecopy.Change) checks.Remedy {
+func Replace(d drift.Drift) checks.Remedy {
+	x := d.Version
 	if x.Outdated != nil {
-		return rewriteByHand(x)
+		return rewriteByHand(d)
 	}
 	replacement := &edit.Replacement{Type: x.Type, Saved: x.Saved(), Error: x.Error}
 	revert := &edit.Revert{
@@ -45,7 +45,7 @@ func Replace(x filecopy.Change) checks.Remedy {
 	}
 	switch x.Good.Source {
 	case baseline.Record:
-		revert.Source, replacement.IsRemote = sibling.LastHealthy, true
+		revert.Source, replacement.IsRemote = drift.LastHealthy, true
 		r.Title = fmt.Sprintf("restore %s as it was in the last healthy run", x.Path)
 	case baseline.Replica:
 		revert.Source, replacement.IsRemote = checks.List(x.Good.Nodes, 3), true
@@ -83,7 +83,8 @@ func Replace(x filecopy.Change) checks.Remedy {
 const NotDrained = "a pod on that node has emptyDir data or no controller (save that data and drain the node first)"
 
 // rewriteByHand returns the remedy for a file whose lost content has no current copy.
-func rewriteByHand(x filecopy.Change) checks.Remedy {
+func rewriteByHand(d drift.Drift) checks.Remedy {
+	x := d.Version
 	earlier := "healthy/files/" + x.Good.Digest + " in ktriage's state directory"
 	if x.Good.Source == baseline.Backup {
 		earlier = x.Good.Description

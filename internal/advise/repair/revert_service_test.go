@@ -7,36 +7,39 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestServiceEdit(t *testing.T) {
-	change := func(unit string, aspect sibling.Aspect, name, value, good string) []sibling.Change {
+	change := func(unit string, aspect drift.Aspect, name, value, good string) drift.List {
 		program := map[string]condition.Program{"kubelet": condition.Kubelet, "containerd": condition.Runtime, "etcd": condition.Etcd}[unit]
-		d := sibling.Difference{Aspect: aspect, Name: name, Value: value, Good: good, File: "/a", Source: baseline.UnitDefault, GoodFrom: []string{sibling.UnitFile}}
-		return []sibling.Change{{Difference: d, Program: program, Unit: unit + ".service", Nodes: []string{"cp-1"}}}
+		return drift.List{{
+			Address: drift.Address{Programs: []condition.Program{program}, Nodes: []string{"cp-1"}, File: "/a", Setting: name},
+			Present: drift.ValueOf(value), Good: drift.ValueOf(good), Changed: true, Source: baseline.UnitDefault,
+			NodeSetting: drift.NodeSetting{Unit: unit + ".service", Aspect: aspect, GoodFrom: []string{drift.UnitFile}},
+		}}
 	}
-	typo := change("containerd", sibling.NetworkConfig, "plugins[0].type", "ptpp", "ptp")
+	typo := change("containerd", drift.NetworkConfig, "plugins[0].type", "ptpp", "ptp")
 	for name, c := range map[string]struct {
-		changes []sibling.Change
+		changes drift.List
 		want    string
 	}{
 		"a flag and a directive": {
-			append(change("kubelet", sibling.Flags, "--max-pods", "3", ""), change("kubelet", sibling.UnitSettings, "LimitNOFILE", "9", "infinity")...),
+			append(change("kubelet", drift.Flags, "--max-pods", "3", ""), change("kubelet", drift.UnitSettings, "LimitNOFILE", "9", "infinity")...),
 			"kubelet [{remove-flag max-pods } {set-directive LimitNOFILE infinity}]",
 		},
-		"a variable":                    {change("kubelet", sibling.UnitSettings, "https_proxy", "http://p", ""), "kubelet [{set-variable https_proxy }]"},
-		"a key of the runtime":          {change("containerd", sibling.RuntimeConfig, "a.b", "x", "y"), "containerd [{set-runtime-key a.b y}]"},
+		"a variable":                    {change("kubelet", drift.UnitSettings, "https_proxy", "http://p", ""), "kubelet [{set-variable https_proxy }]"},
+		"a key of the runtime":          {change("containerd", drift.RuntimeConfig, "a.b", "x", "y"), "containerd [{set-runtime-key a.b y}]"},
 		"a mistyped plugin":             {typo, "containerd [{set-network-key plugins[0].type ptp}]"},
-		"an inserted plugin":            {append(change("containerd", sibling.NetworkConfig, "plugins[1].type", "ptp", ""), typo...), ""},
-		"a proxy that had a password":   {change("containerd", sibling.UnitSettings, "HTTP_PROXY", "", "http://p"), ""},
-		"a value that was not kept":     {change("containerd", sibling.RuntimeConfig, "a.b", "x", sibling.IsSet), ""},
-		"a value that needs quotes":     {change("kubelet", sibling.Flags, "--node-labels", "", "a=b c"), ""},
-		"a unit of the control plane":   {change("etcd", sibling.UnitSettings, "Nice", "19", ""), ""},
-		"a field of the kubelet's file": {change("kubelet", sibling.KubeletConfig, "maxPods", "3", ""), ""},
+		"an inserted plugin":            {append(change("containerd", drift.NetworkConfig, "plugins[1].type", "ptp", ""), typo...), ""},
+		"a proxy that had a password":   {change("containerd", drift.UnitSettings, "HTTP_PROXY", "", "http://p"), ""},
+		"a value that was not kept":     {change("containerd", drift.RuntimeConfig, "a.b", "x", drift.IsSet), ""},
+		"a value that needs quotes":     {change("kubelet", drift.Flags, "--node-labels", "", "a=b c"), ""},
+		"a unit of the control plane":   {change("etcd", drift.UnitSettings, "Nice", "19", ""), ""},
+		"a field of the kubelet's file": {change("kubelet", drift.KubeletConfig, "maxPods", "3", ""), ""},
 	} {
 		got := ""
 		r := undoTogether(c.changes[0], c.changes, faultyPod{}.undoOne)
@@ -50,11 +53,14 @@ func TestServiceEdit(t *testing.T) {
 }
 
 func TestAnOverwrittenRuntimeConfigurationGetsItsLostSettingsBack(t *testing.T) {
-	change := func(name, value, good string) sibling.Change {
-		d := sibling.Difference{Aspect: sibling.RuntimeConfig, Name: name, Value: value, Good: good, File: "/a", Source: baseline.Replica, GoodFrom: []string{"cp-2"}}
-		return sibling.Change{Difference: d, Program: condition.Runtime, Unit: "containerd.service", Nodes: []string{"cp-1"}}
+	change := func(name, value, good string) drift.Drift {
+		return drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.Runtime}, Nodes: []string{"cp-1"}, File: "/a", Setting: name},
+			Present: drift.ValueOf(value), Good: drift.ValueOf(good), Changed: true, Source: baseline.Replica,
+			NodeSetting: drift.NodeSetting{Unit: "containerd.service", Aspect: drift.RuntimeConfig, GoodFrom: []string{"cp-2"}},
+		}
 	}
-	all := []sibling.Change{change("x.wrong", "1", "2"), change("x.own", "1", ""), change("x.a", "", "1"), change("x.b", "", "1"), change("x.c", "", "1"),
+	all := drift.List{change("x.wrong", "1", "2"), change("x.own", "1", ""), change("x.a", "", "1"), change("x.b", "", "1"), change("x.c", "", "1"),
 		change("x.snapshotter", "", "overlayfs")}
 	for count, want := range map[int]string{4: "x.wrong", 5: "x.wrong x.a x.b x.c", 6: "x.wrong x.a x.b x.c"} {
 		var names []string
@@ -65,9 +71,9 @@ func TestAnOverwrittenRuntimeConfigurationGetsItsLostSettingsBack(t *testing.T) 
 			t.Errorf("of %d differences: got %q, want %q", count, got, want)
 		}
 	}
-	for name, alter := range map[string]func(*sibling.Change){
-		"the file was edited before": func(x *sibling.Change) { x.FollowsOtherEdit = true },
-		"most settings are kept": func(x *sibling.Change) {
+	for name, alter := range map[string]func(*drift.Drift){
+		"the file was edited before": func(x *drift.Drift) { x.FollowsOtherEdit = true },
+		"most settings are kept": func(x *drift.Drift) {
 			x.Beside = setup.Values{"x.wrong": "1", "x.own": "1", "x.d": "1", "x.e": "1", "x.f": "1", "x.g": "1", "x.h": "1"}
 		},
 	} {

@@ -10,64 +10,64 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/command"
 	record "github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // This file turns a changed setting into the edit that restores it. Each function returns nil if it would have to guess.
 
 // isExact reports whether the good value of a change can be written to its file as it is.
-func isExact(x sibling.Change) bool {
-	isStandIn := x.Theirs || x.Good == sibling.IsSet || record.IsRedacted(x.Name+" "+x.Good) || record.IsDigest(x.Good)
-	return !isStandIn && command.Printable(x.Name+x.Good) && !strings.Contains(x.Name+x.Good, "…")
+func isExact(x drift.Drift) bool {
+	isStandIn := x.Theirs || x.Good.State == drift.Unread || record.IsRedacted(x.Setting+" "+x.Good.Text) || record.IsDigest(x.Good.Text)
+	return !isStandIn && command.Printable(x.Setting+x.Good.Text) && !strings.Contains(x.Setting+x.Good.Text, "…")
 }
 
 // podChanges restores a setting of a static pod other than a flag.
-func (p faultyPod) podChanges(x sibling.Change) []edit.Change {
+func (p faultyPod) podChanges(x drift.Drift) []edit.Change {
 	switch x.Aspect {
-	case sibling.Container:
+	case drift.Container:
 		return containerChanges(x)
-	case sibling.MountPaths, sibling.HostPaths:
+	case drift.MountPaths, drift.HostPaths:
 		return p.mountChanges(x)
-	case sibling.Probes:
+	case drift.Probes:
 		return probeChanges(x)
-	case sibling.PodFields:
+	case drift.PodFields:
 		return podFieldChanges(x)
 	}
 	return nil
 }
 
-func containerChanges(x sibling.Change) []edit.Change {
-	if x.Name == record.Image {
+func containerChanges(x drift.Drift) []edit.Change {
+	if x.Setting == record.Image {
 		// Another minor version may have migrated the data, and a tag such as latest may be any.
-		if present := kube.ImageMinor(x.Value); !plain(x.Good) || present == 0 || present != kube.ImageMinor(x.Good) {
+		if present := kube.ImageMinor(x.Present.Text); !plain(x.Good.Text) || present == 0 || present != kube.ImageMinor(x.Good.Text) {
 			return nil
 		}
-		return []edit.Change{{Op: edit.SetImage, Name: x.Good}}
+		return []edit.Change{{Op: edit.SetImage, Name: x.Good.Text}}
 	}
-	resource := strings.ToLower(strings.TrimSuffix(x.Name, " limit"))
-	if x.Good == "" {
+	resource := strings.ToLower(strings.TrimSuffix(x.Setting, " limit"))
+	if x.Good.IsAbsent() {
 		return []edit.Change{{Op: edit.RemoveLimit, Name: resource}}
 	}
-	return []edit.Change{{Op: edit.SetLimit, Name: resource, Value: x.Good}}
+	return []edit.Change{{Op: edit.SetLimit, Name: resource, Value: x.Good.Text}}
 }
 
-func (p faultyPod) mountChanges(x sibling.Change) []edit.Change {
-	dir := x.Name[max(0, strings.Index(x.Name, "/")):]
+func (p faultyPod) mountChanges(x drift.Drift) []edit.Change {
+	dir := x.Setting[max(0, strings.Index(x.Setting, "/")):]
 	isRead, isWritten := p.usesMount(dir)
 	switch {
 	case !path.IsAbs(dir) || isWritten:
 		return nil
-	case x.Aspect == sibling.HostPaths && path.IsAbs(x.Good) && !p.healthy: // a working pod has loaded the present files
-		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Good}}
-	case x.Aspect == sibling.HostPaths:
+	case x.Aspect == drift.HostPaths && path.IsAbs(x.Good.Text) && !p.healthy: // a working pod has loaded the present files
+		return []edit.Change{{Op: edit.Remount, Name: dir, Value: x.Good.Text}}
+	case x.Aspect == drift.HostPaths:
 		return nil
-	case x.Good == "" && x.ChangedTogether: // otherwise, an older configuration file may name a socket in it
+	case x.Good.IsAbsent() && x.ChangedTogether: // otherwise, an older configuration file may name a socket in it
 		return []edit.Change{{Op: edit.Unmount, Name: dir}}
-	case x.Good != "" && isRead && strings.HasPrefix(dir, "/etc/"): // such a directory has the same path on the node
+	case !x.Good.IsAbsent() && isRead && strings.HasPrefix(dir, "/etc/"): // such a directory has the same path on the node
 		return []edit.Change{{Op: edit.Mount, Name: dir}}
 	}
 	return nil
@@ -86,11 +86,11 @@ func (p faultyPod) usesMount(dir string) (isRead, isWritten bool) {
 }
 
 // probeChanges reads the good value as HOST:PORT/PATH. It restores only an HTTP probe that still is one.
-func probeChanges(x sibling.Change) []edit.Change {
-	probe := edit.OwnContainer + x.Name
-	address, route, _ := strings.Cut(x.Good, "/")
+func probeChanges(x drift.Drift) []edit.Change {
+	probe := edit.OwnContainer + x.Setting
+	address, route, _ := strings.Cut(x.Good.Text, "/")
 	colon := strings.LastIndexByte(address, ':')
-	if x.Value == "" || colon < 0 || strings.Contains(x.Value+x.Good, " ") { // a space precedes the mention of headers
+	if x.Present.IsAbsent() || colon < 0 || strings.Contains(x.Present.Text+x.Good.Text, " ") { // a space precedes the mention of headers
 		return nil
 	}
 	hostChange := edit.Change{Op: edit.Restore, Name: probe + ".httpGet.host", Value: strconv.Quote(address[:colon])}
@@ -104,17 +104,17 @@ func probeChanges(x sibling.Change) []edit.Change {
 	}
 }
 
-func podFieldChanges(x sibling.Change) []edit.Change {
-	if variable, found := strings.CutPrefix(x.Name, "env."); found && x.Good == "" && plain(variable) && !strings.HasPrefix(variable, "ETCD_") {
+func podFieldChanges(x drift.Drift) []edit.Change {
+	if variable, found := strings.CutPrefix(x.Setting, "env."); found && x.Good.IsAbsent() && plain(variable) && !strings.HasPrefix(variable, "ETCD_") {
 		return []edit.Change{{Op: edit.Unset, Name: fmt.Sprintf("%senv[name=%s]", edit.OwnContainer, variable)}}
 	}
 	at, value, ok := fieldOf(x, "spec.nodeSelector", "resources.requests")
-	if !ok || host.Abridged(x.Name) {
+	if !ok || host.Abridged(x.Setting) {
 		return nil
 	}
 	switch probe, rest, _ := strings.Cut(at, "."); {
 	case !slices.Contains(host.ProbeFields, probe):
-	case x.Value == "" || (rest == "scheme" && x.Good == ""): // the probe may be gone, or be of another kind
+	case x.Present.IsAbsent() || (rest == "scheme" && x.Good.IsAbsent()): // the probe may be gone, or be of another kind
 		return nil
 	case rest == "scheme":
 		at = probe + ".httpGet.scheme"
@@ -122,7 +122,7 @@ func podFieldChanges(x sibling.Change) []edit.Change {
 	if !strings.HasPrefix(at, "spec.") {
 		at = edit.OwnContainer + at
 	}
-	if x.Good == "" {
+	if x.Good.IsAbsent() {
 		return []edit.Change{{Op: edit.Unset, Name: at}}
 	}
 	return []edit.Change{{Op: edit.Restore, Name: at, Value: value}}
@@ -137,13 +137,13 @@ var kubeletMaps = []string{
 // numericStrings are its string fields whose value can look like a number.
 var numericStrings = []string{"reservedSystemCPUs", "containerLogMaxSize", "providerID"}
 
-func kubeletChanges(x sibling.Change) []edit.Change {
+func kubeletChanges(x drift.Drift) []edit.Change {
 	switch at, value, ok := fieldOf(x, kubeletMaps...); {
 	case !ok:
 		return nil
-	case x.Good != "" && slices.Contains(numericStrings, at):
-		return []edit.Change{{Op: edit.Set, Name: at, Value: strconv.Quote(x.Good)}}
-	case x.Good != "":
+	case !x.Good.IsAbsent() && slices.Contains(numericStrings, at):
+		return []edit.Change{{Op: edit.Set, Name: at, Value: strconv.Quote(x.Good.Text)}}
+	case !x.Good.IsAbsent():
 		return []edit.Change{{Op: edit.Set, Name: at, Value: value}}
 	case strings.HasPrefix(at, "evictionHard["): // which must not be left empty
 		return []edit.Change{{Op: edit.Unset, Name: at}}
@@ -153,29 +153,29 @@ func kubeletChanges(x sibling.Change) []edit.Change {
 }
 
 // fieldOf returns the path and the YAML value of a flattened field. Below stringMaps, a key may have dots and a value is a string.
-func fieldOf(x sibling.Change, stringMaps ...string) (at, value string, ok bool) {
-	if !plain(x.Name) {
+func fieldOf(x drift.Drift, stringMaps ...string) (at, value string, ok bool) {
+	if !plain(x.Setting) {
 		return "", "", false
 	}
 	for _, name := range stringMaps {
-		if key, found := strings.CutPrefix(x.Name, name+"."); found {
-			return name + "[" + key + "]", strconv.Quote(x.Good), true
+		if key, found := strings.CutPrefix(x.Setting, name+"."); found {
+			return name + "[" + key + "]", strconv.Quote(x.Good.Text), true
 		}
 	}
-	list, isList := strings.CutPrefix(x.Good, "[")
+	list, isList := strings.CutPrefix(x.Good.Text, "[")
 	items := strings.Fields(strings.TrimSuffix(list, "]"))
 	if isList {
-		return x.Name, "[" + strings.Join(items, ", ") + "]", plain(items...)
+		return x.Setting, "[" + strings.Join(items, ", ") + "]", plain(items...)
 	}
-	return x.Name, x.Good, x.Good == "" || plain(x.Good)
+	return x.Setting, x.Good.Text, x.Good.IsAbsent() || plain(x.Good.Text)
 }
 
 // kubeconfigEdit restores the server of a component's kubeconfig.
-func kubeconfigEdit(x sibling.Change) *edit.File {
+func kubeconfigEdit(x drift.Drift) *edit.File {
 	dir, file := path.Split(x.File)
 	name, isKubeconfig := strings.CutSuffix(file, ".conf")
-	if _, _, err := net.SplitHostPort(x.Good); dir != etc || !isKubeconfig || !x.IsServer() || !plain(name, x.Good) || err != nil {
+	if _, _, err := net.SplitHostPort(x.Good.Text); dir != etc || !isKubeconfig || !x.IsServer() || !plain(name, x.Good.Text) || err != nil {
 		return nil
 	}
-	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Good}}}
+	return &edit.File{Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + x.Good.Text}}}
 }

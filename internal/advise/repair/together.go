@@ -6,59 +6,59 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // needsItsPlugins reports whether the undo of a takes away the configuration of admission plugins that b turned on.
 // The opposite undo leaves the file in place, because it may configure older plugins too.
-func needsItsPlugins(a, b sibling.Change) bool {
-	return a.Name == "--admission-control-config-file" && b.Name == "--enable-admission-plugins" && !setup.AddsOnlyPlainPlugins(b.Forward())
+func needsItsPlugins(a, b drift.Drift) bool {
+	return a.Setting == "--admission-control-config-file" && b.Setting == "--enable-admission-plugins" && !setup.AddsOnlyPlainPlugins(b.Forward())
 }
 
 // wouldOverlap reports whether the undo of x alone would leave an admission plugin both enabled and disabled.
-func wouldOverlap(x, y sibling.Change) bool {
-	areLists := strings.HasSuffix(x.Name, "able-admission-plugins") && strings.HasSuffix(y.Name, "able-admission-plugins")
-	return areLists && slices.ContainsFunc(strings.Split(restored(x).Good, ","), func(plugin string) bool { return setup.HasWord(y.Value, plugin) })
+func wouldOverlap(x, y drift.Drift) bool {
+	areLists := strings.HasSuffix(x.Setting, "able-admission-plugins") && strings.HasSuffix(y.Setting, "able-admission-plugins")
+	return areLists && slices.ContainsFunc(strings.Split(restored(x).Good.Text, ","), func(plugin string) bool { return setup.HasWord(y.Present.Text, plugin) })
 }
 
 // mayShareEdit reports whether y is another setting that the edit which made x may have changed.
-func mayShareEdit(x, y sibling.Change) bool {
-	isSetting := x.Aspect != sibling.Files && y.Aspect != sibling.Files
-	sameFile := x.Program == y.Program && x.File == y.File && (x.File != "" || x.Aspect == y.Aspect)
+func mayShareEdit(x, y drift.Drift) bool {
+	isSetting := x.Aspect != drift.Files && y.Aspect != drift.Files
+	sameFile := x.Program() == y.Program() && x.File == y.File && (x.File != "" || x.Aspect == y.Aspect)
 	sameNode := slices.ContainsFunc(x.Nodes, func(node string) bool { return slices.Contains(y.Nodes, node) })
 	isOlder := y.Edit == setup.Custom && x.Edit != setup.Custom
-	return isSetting && sameFile && sameNode && !isOlder && x.Name != y.Name
+	return isSetting && sameFile && sameNode && !isOlder && x.Setting != y.Setting
 }
 
 // dependingOn returns the changes without which x cannot be undone.
-func dependingOn(x sibling.Change, others []sibling.Change) []sibling.Change {
-	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
+func dependingOn(x drift.Drift, others drift.List) drift.List {
+	inFile := slices.DeleteFunc(slices.Clone(others), func(y drift.Drift) bool { return !mayShareEdit(x, y) })
 	needed := neededInGroup(x, inFile)
-	return slices.DeleteFunc(inFile, func(y sibling.Change) bool {
-		return !slices.Contains(needed, y.Name) && !needsItsPlugins(x, y) && !wouldOverlap(x, y)
+	return slices.DeleteFunc(inFile, func(y drift.Drift) bool {
+		return !slices.Contains(needed, y.Setting) && !needsItsPlugins(x, y) && !wouldOverlap(x, y)
 	})
 }
 
 // neededInGroup names the changes of x's group that must go back with it. For example, a tuned --leader-elect-lease-duration
 // stays when an extreme --leader-elect-retry-period is removed.
-func neededInGroup(x sibling.Change, inFile []sibling.Change) (names []string) {
-	group := setup.GroupOf(x.Name)
-	values := x.Beside.With(x.Name, restored(x).Good)
+func neededInGroup(x drift.Drift, inFile drift.List) (names []string) {
+	group := setup.GroupOf(x.Setting)
+	values := x.Beside.With(x.Setting, restored(x).Good.Text)
 	var optional []setup.Change
 	for _, y := range inFile {
 		switch {
-		case !group.Has(y.Name):
-		case group.IsTuning && !setup.IsRoutine(y.Program, y.Forward()):
-			names = append(names, y.Name)
-			values = values.With(y.Name, y.Good)
+		case !group.Has(y.Setting):
+		case group.IsTuning && !setup.IsRoutine(y.Program(), y.Forward()):
+			names = append(names, y.Setting)
+			values = values.With(y.Setting, y.Good.Text)
 		default:
 			optional = append(optional, restored(y).Back())
-			values = values.With(y.Name, y.Value)
+			values = values.With(y.Setting, y.Present.Text)
 		}
 	}
 	for _, change := range group.Completion(values, optional) {
@@ -69,8 +69,8 @@ func neededInGroup(x sibling.Change, inFile []sibling.Change) (names []string) {
 
 // isSameMistake reports whether y belongs to the mistake that x is blamed for. Having changed since the same record or backup
 // is not enough, because y may come from a separate, deliberate edit.
-func isSameMistake(x, y sibling.Change) bool {
-	if y.IsRoutine() || setup.ProtectionLost(y.Program, y.Back()) != "" {
+func isSameMistake(x, y drift.Drift) bool {
+	if y.IsRoutine() || setup.ProtectionLost(y.Program(), y.Back()) != "" {
 		return false
 	}
 	isBroken := y.Broken != "" || (y.Needed && y.Edit == setup.Removed)
@@ -80,8 +80,8 @@ func isSameMistake(x, y sibling.Change) bool {
 }
 
 // isLost reports whether the container runtime's configuration lacks a setting that it had, or that the other nodes have.
-func isLost(x sibling.Change) bool {
-	return x.Aspect == sibling.RuntimeConfig && (x.Source == baseline.Replica || x.ChangedTogether) && x.Value == ""
+func isLost(x drift.Drift) bool {
+	return x.Aspect == drift.RuntimeConfig && (x.Source == baseline.Replica || x.ChangedTogether) && x.Present.IsAbsent()
 }
 
 // fewestLost is how many lost settings show that a file was overwritten, as by a package upgrade (heuristic).
@@ -89,7 +89,7 @@ const fewestLost = 3
 
 // isOverwritten reports whether one write has replaced a whole file, so that none of its lost settings was removed on purpose.
 // The file must have lost more settings than it has kept, and show no sign of an edit before that write.
-func isOverwritten(inFile []sibling.Change) bool {
+func isOverwritten(inFile drift.List) bool {
 	var lost, altered, present int
 	for _, x := range inFile {
 		switch {
@@ -98,7 +98,7 @@ func isOverwritten(inFile []sibling.Change) bool {
 		case isLost(x):
 			lost++
 			present = len(x.Beside)
-		case x.Value != "":
+		case !x.Present.IsAbsent():
 			altered++
 		}
 	}
@@ -107,13 +107,13 @@ func isOverwritten(inFile []sibling.Change) bool {
 }
 
 // newAddresses returns the addresses that have replaced others in a setting. One replacement usually covers a whole file.
-func newAddresses(x sibling.Change) []string {
-	if x.Good == "" {
+func newAddresses(x drift.Drift) []string {
+	if x.Good.IsAbsent() {
 		return nil
 	}
-	return slices.DeleteFunc(ipAddress().FindAllString(x.Value, -1), func(ip string) bool {
-		isOfNoNode := ip == "0.0.0.0" || strings.HasPrefix(ip, "127.") || strings.Contains(x.Value, ip+"/")
-		return isOfNoNode || setup.HasWord(x.Good, ip)
+	return slices.DeleteFunc(ipAddress().FindAllString(x.Present.Text, -1), func(ip string) bool {
+		isOfNoNode := ip == "0.0.0.0" || strings.HasPrefix(ip, "127.") || strings.Contains(x.Present.Text, ip+"/")
+		return isOfNoNode || setup.HasWord(x.Good.Text, ip)
 	})
 }
 
@@ -140,37 +140,37 @@ func furtherSettings(instructions []string) string {
 
 // undoTogether extends the undo of x to the settings that depend on it, and to those that belong to the same mistake and are safe to
 // restore. It only names the file's other differences.
-func undoTogether(x sibling.Change, others []sibling.Change, undo func(sibling.Change) checks.Remedy) checks.Remedy {
+func undoTogether(x drift.Drift, others drift.List, undo func(drift.Drift) checks.Remedy) checks.Remedy {
 	r, joined := undo(x), dependingOn(x, others)
-	hasCommand := func(y sibling.Change) bool {
+	hasCommand := func(y drift.Drift) bool {
 		onAllNodes := !slices.ContainsFunc(x.Nodes, func(node string) bool { return !slices.Contains(y.Nodes, node) })
 		return onAllNodes && hasEdit(undo(y))
 	}
-	inFile := slices.DeleteFunc(slices.Clone(others), func(y sibling.Change) bool { return !mayShareEdit(x, y) })
+	inFile := slices.DeleteFunc(slices.Clone(others), func(y drift.Drift) bool { return !mayShareEdit(x, y) })
 	wasOverwritten := isOverwritten(inFile)
-	isPartial := replacesNetworkPlugins(append(inFile, x)) || slices.ContainsFunc(joined, func(y sibling.Change) bool { return !hasCommand(y) })
+	isPartial := replacesNetworkPlugins(append(inFile, x)) || slices.ContainsFunc(joined, func(y drift.Drift) bool { return !hasCommand(y) })
 	if hasEdit(r) && isPartial {
 		manual := byHand(x)
 		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
 		r = manual
 	}
 	isRevert := func(r checks.Remedy) bool { return hasEdit(r) && edit.RevertOf(r.Action) != nil }
-	canJoin := func(y sibling.Change) bool {
+	canJoin := func(y drift.Drift) bool {
 		// A mount may hold a KMS socket or new keys, which no flag names.
-		hidesFiles := y.Aspect == sibling.HostPaths || (y.Aspect == sibling.MountPaths && y.Good == "")
+		hidesFiles := y.Aspect == drift.HostPaths || (y.Aspect == drift.MountPaths && y.Good.IsAbsent())
 		// A guard that refuses the further setting would refuse the whole repair. A flag that repeats the default can still
 		// hide another value in the configuration file, so the values are not compared.
-		mayBeRefused := setup.RowOf(y.Program, y.Back()).Hazard.Guard == setup.Drained
-		return (isSameMistake(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Name))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
+		mayBeRefused := setup.RowOf(y.Program(), y.Back()).Hazard.Guard == setup.Drained
+		return (isSameMistake(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Setting))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
 	}
 	var left []string
 	for _, y := range others {
-		switch isJoined := slices.ContainsFunc(joined, func(z sibling.Change) bool { return z.Name == y.Name }); {
+		switch isJoined := slices.ContainsFunc(joined, func(z drift.Drift) bool { return z.Setting == y.Setting }); {
 		case isJoined, !mayShareEdit(x, y):
-		case isRevert(r) && canJoin(y) && !slices.ContainsFunc(dependingOn(y, others), func(z sibling.Change) bool { return !canJoin(z) }):
+		case isRevert(r) && canJoin(y) && !slices.ContainsFunc(dependingOn(y, others), func(z drift.Drift) bool { return !canJoin(z) }):
 			joined = append(joined, y)
-		case y.Edit != setup.Custom && !slices.Contains(left, y.Name):
-			left = append(left, y.Name)
+		case y.Edit != setup.Custom && !slices.Contains(left, y.Setting):
+			left = append(left, y.Setting)
 		}
 	}
 	var instructions []string

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestAGroupGoesBackOnlyAsFarAsItMust(t *testing.T) {
@@ -32,10 +32,10 @@ func TestAGroupGoesBackOnlyAsFarAsItMust(t *testing.T) {
 			"leader-elect-lease-duration leader-elect-renew-deadline",
 		},
 	} {
-		var changes []sibling.Change
+		var changes drift.List
 		for flag := range strings.FieldsSeq(tt.added) {
 			name, value, _ := strings.Cut(flag, "=")
-			changes = append(changes, recordedChange(tt.program, sibling.Flags, "--"+name, value, ""))
+			changes = append(changes, recordedChange(tt.program, drift.Flags, "--"+name, value, ""))
 		}
 		r := undoTogether(changes[0], changes, faultyPod{pod: pod{component: string(tt.program), name: string(tt.program)}}.undoOne)
 		if !hasEdit(r) {
@@ -48,7 +48,7 @@ func TestAGroupGoesBackOnlyAsFarAsItMust(t *testing.T) {
 
 func TestAListKeepsItsOtherEntries(t *testing.T) {
 	p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver"}}
-	x := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,AlwaysPullImages,Initializers", "NodeRestriction")
+	x := recordedChange(condition.APIServer, drift.Flags, "--enable-admission-plugins", "NodeRestriction,AlwaysPullImages,Initializers", "NodeRestriction")
 	x.File = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
 	x.List = setup.RepairOfList(x.Forward(), `plugin "Initializers" is unknown`)
@@ -82,7 +82,7 @@ func TestAnUnknownPluginIsNoLoss(t *testing.T) {
 		`enable-admission-plugins plugin "PodSecurityPolicy" is unknown`: "",
 		`forbidden by PodSecurityPolicy`:                                 "admission by PodSecurityPolicy",
 	} {
-		x := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,PodSecurityPolicy", "NodeRestriction")
+		x := recordedChange(condition.APIServer, drift.Flags, "--enable-admission-plugins", "NodeRestriction,PodSecurityPolicy", "NodeRestriction")
 		x.List = setup.RepairOfList(x.Forward(), errors)
 		if got := lossOf(restored(x)); got != want {
 			t.Errorf("%s: got the loss %q, want %q", errors, got, want)
@@ -91,13 +91,13 @@ func TestAnUnknownPluginIsNoLoss(t *testing.T) {
 }
 
 func TestAnAdmissionConfigurationGoesOnlyWithThePluginsThatNeedIt(t *testing.T) {
-	file := recordedChange(condition.APIServer, sibling.Flags, "--admission-control-config-file", "/a.yaml", "")
+	file := recordedChange(condition.APIServer, drift.Flags, "--admission-control-config-file", "/a.yaml", "")
 	for plugin, want := range map[string]int{"EventRateLimit": 1, "AlwaysPullImages": 0} {
-		plugins := recordedChange(condition.APIServer, sibling.Flags, "--enable-admission-plugins", "NodeRestriction,"+plugin, "NodeRestriction")
-		if got := dependingOn(file, []sibling.Change{file, plugins}); len(got) != want {
+		plugins := recordedChange(condition.APIServer, drift.Flags, "--enable-admission-plugins", "NodeRestriction,"+plugin, "NodeRestriction")
+		if got := dependingOn(file, drift.List{file, plugins}); len(got) != want {
 			t.Errorf("%s: got %d further changes with the file, want %d", plugin, len(got), want)
 		}
-		if got := dependingOn(plugins, []sibling.Change{file, plugins}); len(got) != 0 {
+		if got := dependingOn(plugins, drift.List{file, plugins}); len(got) != 0 {
 			t.Errorf("%s: the file goes with the plugin", plugin)
 		}
 	}

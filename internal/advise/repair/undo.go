@@ -15,27 +15,27 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	record "github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // Undo returns the remedy that takes a change back on all of its nodes, together with those of the run's other changes that
 // belong to it. Where the good value is unknown, it opens an editor.
-func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Remedy {
+func Undo(l *entity.List, x drift.Drift) checks.Remedy {
 	// A node can have several pods of one program, such as etcd and etcd-events.
 	all := podsOf(l)
-	ofFile := Subject{Component: string(x.Program), Node: x.Nodes[0], Pod: strings.TrimSuffix(path.Base(x.File), ".yaml") + "-" + x.Nodes[0]}
+	ofFile := Subject{Component: string(x.Program()), Node: x.Nodes[0], Pod: strings.TrimSuffix(path.Base(x.File), ".yaml") + "-" + x.Nodes[0]}
 	p, found := find(all, ofFile)
 	if !found {
 		ofFile.Pod = ""
 		p, _ = find(slices.DeleteFunc(all, func(q pod) bool { return q.name != q.component }), ofFile)
 	}
-	p = p.withUndone(dependingOn(x, others))
-	r := undoTogether(x, others, p.undoOne)
+	p = p.withUndone(dependingOn(x, x.Others))
+	r := undoTogether(x, x.Others, p.undoOne)
 	for _, i := range l.Instances {
 		if i.Program == condition.Runtime && i.Node == x.Nodes[0] && i.Host != nil {
 			files, _ := host.Named.One(i.Host.View)
@@ -46,12 +46,12 @@ func Undo(l *entity.List, x sibling.Change, others ...sibling.Change) checks.Rem
 }
 
 // withUndone returns the pod with the flags that it has after some changes are taken back.
-func (p faultyPod) withUndone(changes []sibling.Change) faultyPod {
+func (p faultyPod) withUndone(changes drift.List) faultyPod {
 	p.flags = maps.Clone(p.flags)
 	for _, x := range changes {
 		x = restored(x)
-		if name := strings.TrimPrefix(x.Name, "--"); x.Aspect == sibling.Flags && p.flags != nil {
-			if p.flags[name] = x.Good; x.Good == "" {
+		if name := strings.TrimPrefix(x.Setting, "--"); x.Aspect == drift.Flags && p.flags != nil {
+			if p.flags[name] = x.Good.Text; x.Good.IsAbsent() {
 				delete(p.flags, name)
 			}
 		}
@@ -60,10 +60,10 @@ func (p faultyPod) withUndone(changes []sibling.Change) faultyPod {
 }
 
 // undoOne takes back one setting. The pod is zero if the program is not a static pod.
-func (p faultyPod) undoOne(x sibling.Change) checks.Remedy {
+func (p faultyPod) undoOne(x drift.Drift) checks.Remedy {
 	x = restored(x)
 	r := p.undo(x)
-	hazard := setup.HazardOf(x.Program, x.Back())
+	hazard := setup.HazardOf(x.Program(), x.Back())
 	if r.Title == "" || hazard.IsAlwaysRefused() {
 		r = byHand(x)
 	}
@@ -76,7 +76,7 @@ func (p faultyPod) undoOne(x sibling.Change) checks.Remedy {
 			r.Action, r.Command, r.Cost = nil, "", effect.Cost{}
 		}
 	}
-	if x.Aspect == sibling.KubeletConfig && !x.Pending && slices.Contains(copiedIntoPods, x.Name) {
+	if x.Aspect == drift.KubeletConfig && !x.IsPending && slices.Contains(copiedIntoPods, x.Setting) {
 		r.Title += "; then recreate the pods that started with the wrong value"
 	}
 	if hasEdit(r) {
@@ -87,12 +87,12 @@ func (p faultyPod) undoOne(x sibling.Change) checks.Remedy {
 }
 
 // lossOf names the protection or the upgrade that the undo of a change gives up, or returns "".
-func lossOf(x sibling.Change) string {
-	if x.Name == record.Image && setup.IsDowngrade(x.Value, x.Good) {
+func lossOf(x drift.Drift) string {
+	if x.Setting == record.Image && setup.IsDowngrade(x.Present.Text, x.Good.Text) {
 		return "the upgrade to " + shown(x)
 	}
 	onlyCorrects := len(x.List.Edits) > 0 && !slices.ContainsFunc(x.List.Edits, func(e setup.EntryEdit) bool { return e.To == "" })
-	if onlyCorrects && x.Name == "--enable-admission-plugins" { // a mistyped plugin protects nothing
+	if onlyCorrects && x.Setting == "--enable-admission-plugins" { // a mistyped plugin protects nothing
 		return ""
 	}
 	back := x.Back()
@@ -100,70 +100,70 @@ func lossOf(x sibling.Change) string {
 		isUnknown := func(entry string) bool { return slices.Contains(x.List.Unknown, entry) }
 		back.From = strings.Join(slices.DeleteFunc(strings.Split(back.From, ","), isUnknown), ",")
 	}
-	return string(setup.ProtectionLost(x.Program, back))
+	return string(setup.ProtectionLost(x.Program(), back))
 }
 
 // copiedIntoPods are the kubelet's settings that go into the resolv.conf of a new pod sandbox.
 var copiedIntoPods = []string{"clusterDNS", "clusterDomain", "resolvConf"}
 
 // asIn names the source of a good value.
-func asIn(x sibling.Change) string {
+func asIn(x drift.Drift) string {
 	switch {
-	case x.GoodFrom[0] == sibling.Kubeadm:
+	case x.GoodFrom[0] == drift.Kubeadm:
 		return "as kubeadm does"
-	case x.GoodFrom[0] == sibling.Upstream:
+	case x.GoodFrom[0] == drift.Upstream:
 		return "which is the default"
-	case x.GoodFrom[0] == sibling.LastHealthy, x.Source == baseline.Backup, x.Source == baseline.UnitDefault, x.Source == baseline.NodeSetup:
+	case x.GoodFrom[0] == drift.LastHealthy, x.Source == baseline.Backup, x.Source == baseline.UnitDefault, x.Source == baseline.NodeSetup:
 		return "as in " + x.GoodFrom[0]
 	}
 	return "as on " + x.GoodFrom[0]
 }
 
 // restoring names a change and the source of its good value.
-func restoring(x sibling.Change) string {
+func restoring(x drift.Drift) string {
 	source := asIn(x)
-	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
+	entry, _ := setup.LookupService(x.Aspect.Table(), x.Setting)
 	switch {
 	case len(x.List.Edits)+len(x.List.Undecided) > 0:
 		return restoringEntries(x)
-	case x.Aspect == sibling.UnitSettings && x.Good == "" && entry.Repair != "":
-		return entry.Repair + " " + x.Name
-	case x.Aspect == sibling.UnitSettings && x.Good == "" && entry.IsLimit:
-		return "raise " + x.Name
-	case x.Aspect == sibling.UnitSettings && x.Good == "": // without it, the program may run as root or unconfined
-		return fmt.Sprintf("correct or relax %s in the systemd unit", x.Name)
-	case x.GoodFrom[0] == sibling.Upstream && !entry.Refers:
-		return "correct " + x.Name
-	case x.GoodFrom[0] == sibling.Upstream && x.Good == "":
-		return fmt.Sprintf("correct %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, shown(x))
-	case x.GoodFrom[0] == sibling.Upstream:
-		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, keep it and install or create what it refers to", x.Name, x.Good, shown(x))
-	case x.GoodFrom[0] == sibling.UnitFile:
-		return "correct or remove " + x.Name
-	case x.Name == record.Image && !x.Healthy.IsZero() && containerChanges(x) == nil:
+	case x.Aspect == drift.UnitSettings && x.Good.IsAbsent() && entry.Repair != "":
+		return entry.Repair + " " + x.Setting
+	case x.Aspect == drift.UnitSettings && x.Good.IsAbsent() && entry.IsLimit:
+		return "raise " + x.Setting
+	case x.Aspect == drift.UnitSettings && x.Good.IsAbsent(): // without it, the program may run as root or unconfined
+		return fmt.Sprintf("correct or relax %s in the systemd unit", x.Setting)
+	case x.GoodFrom[0] == drift.Upstream && !entry.Refers:
+		return "correct " + x.Setting
+	case x.GoodFrom[0] == drift.Upstream && x.Good.IsAbsent():
+		return fmt.Sprintf("correct %s; if %s is the intended value, keep it and install or create what it refers to", x.Setting, shown(x))
+	case x.GoodFrom[0] == drift.Upstream:
+		return fmt.Sprintf("correct %s, whose default is %s; if %s is the intended value, keep it and install or create what it refers to", x.Setting, x.Good.Text, shown(x))
+	case x.GoodFrom[0] == drift.UnitFile:
+		return "correct or remove " + x.Setting
+	case x.Setting == record.Image && !x.Healthy.IsZero() && containerChanges(x) == nil:
 		return "correct the image if it is mistyped or missing; do not go back to an older minor version, which may not read the stored data"
-	case x.Good == "" && x.Aspect == sibling.MountPaths:
-		return "remove the volumeMount of " + x.Name + ", but keep the files on the node"
-	case x.Good == "":
-		return "remove " + x.Name
-	case x.Aspect == sibling.PodFields && host.Abridged(x.Name):
-		return fmt.Sprintf("restore %s %s, from a manifest or a backup that has it", x.Name, source)
+	case x.Good.IsAbsent() && x.Aspect == drift.MountPaths:
+		return "remove the volumeMount of " + x.Setting + ", but keep the files on the node"
+	case x.Good.IsAbsent():
+		return "remove " + x.Setting
+	case x.Aspect == drift.PodFields && host.Abridged(x.Setting):
+		return fmt.Sprintf("restore %s %s, from a manifest or a backup that has it", x.Setting, source)
 	case x.Theirs:
-		return fmt.Sprintf("set %s %s, but with this node's name and address", x.Name, source)
-	case x.Good == sibling.IsSet:
-		return fmt.Sprintf("set %s, %s", x.Name, source)
-	case x.Aspect == sibling.MountPaths:
-		return fmt.Sprintf("mount %s, %s", x.Name, source)
-	case x.Aspect == sibling.HostPaths:
-		return fmt.Sprintf("set the mount's hostPath to %s, %s", x.Good, source)
-	case x.Aspect == sibling.Flags && repeated(x) && onlyGained(x):
-		return fmt.Sprintf("review the values that were added to %s; it still has every earlier value, so do not remove one that tokens or clients already use", x.Name)
-	case x.Aspect == sibling.Flags && repeated(x):
-		return fmt.Sprintf("add each value that %s has %s, as one flag per value, ahead of the present values; do not remove any value", x.Name, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
-	case x.Aspect == sibling.Flags:
-		return fmt.Sprintf("set %s=%s, %s", x.Name, x.Good, source)
+		return fmt.Sprintf("set %s %s, but with this node's name and address", x.Setting, source)
+	case x.Good.State == drift.Unread:
+		return fmt.Sprintf("set %s, %s", x.Setting, source)
+	case x.Aspect == drift.MountPaths:
+		return fmt.Sprintf("mount %s, %s", x.Setting, source)
+	case x.Aspect == drift.HostPaths:
+		return fmt.Sprintf("set the mount's hostPath to %s, %s", x.Good.Text, source)
+	case x.Aspect == drift.Flags && repeated(x) && onlyGained(x):
+		return fmt.Sprintf("review the values that were added to %s; it still has every earlier value, so do not remove one that tokens or clients already use", x.Setting)
+	case x.Aspect == drift.Flags && repeated(x):
+		return fmt.Sprintf("add each value that %s has %s, as one flag per value, ahead of the present values; do not remove any value", x.Setting, strings.Replace(strings.TrimPrefix(source, "as "), "kubeadm does", "with kubeadm", 1))
+	case x.Aspect == drift.Flags:
+		return fmt.Sprintf("set %s=%s, %s", x.Setting, x.Good.Text, source)
 	}
-	return fmt.Sprintf("set %s to %s, %s", x.Name, x.Good, source)
+	return fmt.Sprintf("set %s to %s, %s", x.Setting, x.Good.Text, source)
 }
 
 // guards reports whether a component can start without a flag, and then be less secure or run on other data.
@@ -174,26 +174,26 @@ func guards(flag string) bool {
 
 // mayBeProgress reports whether only the last healthy run speaks for the old value of a weighty flag or of a kubelet setting. The
 // new one may be a migration or a hardening.
-func mayBeProgress(x sibling.Change) bool {
-	return len(x.GoodFrom) > 0 && (x.GoodFrom[0] == sibling.LastHealthy || x.Source == baseline.Backup) && x.Value != "" && x.Broken == "" && (x.Aspect == sibling.KubeletConfig || guards(x.Name))
+func mayBeProgress(x drift.Drift) bool {
+	return len(x.GoodFrom) > 0 && (x.GoodFrom[0] == drift.LastHealthy || x.Source == baseline.Backup) && !x.Present.IsAbsent() && x.Broken == "" && (x.Aspect == drift.KubeletConfig || guards(x.Setting))
 }
 
 // repeated reports whether a flag has, or had, several occurrences, or needs them: tokens have been issued under both its values.
-func repeated(x sibling.Change) bool {
-	row, needed := setup.Lookup(x.Program, x.Name)
-	both := needed && row.To == setup.Nothing && x.Value != "" && x.Good != ""
-	return setup.Repeatable(x.Name) && (both || strings.Contains(x.Value+x.Good, ","))
+func repeated(x drift.Drift) bool {
+	row, needed := setup.Lookup(x.Program(), x.Setting)
+	both := needed && row.To == setup.Nothing && !x.Present.IsAbsent() && !x.Good.IsAbsent()
+	return setup.Repeatable(x.Setting) && (both || strings.Contains(x.Present.Text+x.Good.Text, ","))
 }
 
 // lostIssuer reports whether the only earlier issuer of ServiceAccount tokens was replaced.
-func lostIssuer(x sibling.Change) bool {
-	return x.Name == "--service-account-issuer" && x.Value != "" && plain(x.Good) && !strings.Contains(x.Good, ",") && !onlyGained(x)
+func lostIssuer(x drift.Drift) bool {
+	return x.Setting == "--service-account-issuer" && !x.Present.IsAbsent() && plain(x.Good.Text) && !strings.Contains(x.Good.Text, ",") && !onlyGained(x)
 }
 
 // onlyGained reports whether a repeated flag still has each of its good values.
-func onlyGained(x sibling.Change) bool {
-	present := strings.Split(x.Value, ",")
-	return !slices.ContainsFunc(strings.Split(x.Good, ","), func(v string) bool { return !slices.Contains(present, v) })
+func onlyGained(x drift.Drift) bool {
+	present := strings.Split(x.Present.Text, ",")
+	return !slices.ContainsFunc(strings.Split(x.Good.Text, ","), func(v string) bool { return !slices.Contains(present, v) })
 }
 
 // conflict returns the replacement by which the pod would not start with one more flag. Its By is empty if there is none.
@@ -210,8 +210,8 @@ func (p faultyPod) conflict(name string) setup.Replacement {
 }
 
 // shown returns the present value of a setting, as a step may print it.
-func shown(x sibling.Change) string {
-	return collectors.OneLine(setup.RedactValue(x.Name, x.Value), 120)
+func shown(x drift.Drift) string {
+	return collectors.OneLine(setup.RedactValue(x.Setting, x.Present.Text), 120)
 }
 
 const (
@@ -220,27 +220,27 @@ const (
 )
 
 // undo returns the edit that restores a setting, a step by hand that says more than [byHand], or nothing.
-func (p faultyPod) undo(x sibling.Change) (r checks.Remedy) {
+func (p faultyPod) undo(x drift.Drift) (r checks.Remedy) {
 	switch {
-	case x.Pending: // a rollback would restart the kubelet on the broken file
+	case x.IsPending: // a rollback would restart the kubelet on the broken file
 	case len(x.List.Undecided) > 0:
-	case x.Edit == setup.Touched, setup.Opens(x.Program, x.Back(), func(name string) string { return p.flags[name] }):
-	case x.Aspect == sibling.Flags && p.name != "":
+	case x.Edit == setup.Touched, setup.Opens(x.Program(), x.Back(), func(name string) string { return p.flags[name] }):
+	case x.Aspect == drift.Flags && p.name != "":
 		r = p.undoFlag(x)
 	case !isExact(x):
-	case x.Aspect == sibling.KubeletConfig:
+	case x.Aspect == drift.KubeletConfig:
 		r = onNode(x, &edit.File{Kind: edit.KubeletConfig, Changes: kubeletChanges(x)})
-	case x.Aspect == sibling.Flags, x.Aspect.IsOfService():
+	case x.Aspect == drift.Flags, x.Aspect.IsOfService():
 		if r = onNode(x, serviceEdit(x)); r.Action != nil {
 			r.Title = restoringInService(x)
 		}
-	case x.Aspect == sibling.Files:
+	case x.Aspect == drift.Files:
 		r = onNode(x, kubeconfigEdit(x))
 	case p.name != "":
 		if changes := p.podChanges(x); changes != nil {
 			r = p.edit(restoring(x), changes...)
 			r.Unless = onPurpose
-			if x.Aspect == sibling.HostPaths {
+			if x.Aspect == drift.HostPaths {
 				r.Unless = hasNewerData
 			}
 		}
@@ -252,26 +252,26 @@ func (p faultyPod) undo(x sibling.Change) (r checks.Remedy) {
 	return r
 }
 
-func (p faultyPod) undoFlag(x sibling.Change) (r checks.Remedy) {
-	name := strings.TrimPrefix(x.Name, "--")
-	row, _ := setup.Lookup(x.Program, name)
+func (p faultyPod) undoFlag(x drift.Drift) (r checks.Remedy) {
+	name := strings.TrimPrefix(x.Setting, "--")
+	row, _ := setup.Lookup(x.Program(), name)
 	replacement := p.conflict(name)
 	switch {
 	case !plain(name):
-	case replacement.By != "" && x.Value == "":
+	case replacement.By != "" && x.Present.IsAbsent():
 		if r = byHand(x); replacement.If != "" {
 			r.Unless = strings.TrimSuffix(replacement.If+" (the API server then does not start with both) or "+r.Unless, " or ")
 		} else {
-			r.Title = "go back to " + x.Name + " in place of the flag that replaced it, or correct that flag; the API server does not start with both"
+			r.Title = "go back to " + x.Setting + " in place of the flag that replaced it, or correct that flag; the API server does not start with both"
 		}
 	case isExact(x) && lostIssuer(x):
-		r = p.edit(fmt.Sprintf("add %s=%s, %s, ahead of the present issuer; the API server then accepts ServiceAccount tokens from the earlier issuer and from the present one", x.Name, x.Good, asIn(x)),
-			edit.Change{Op: edit.PrependFlag, Name: name, Value: x.Good})
+		r = p.edit(fmt.Sprintf("add %s=%s, %s, ahead of the present issuer; the API server then accepts ServiceAccount tokens from the earlier issuer and from the present one", x.Setting, x.Good.Text, asIn(x)),
+			edit.Change{Op: edit.PrependFlag, Name: name, Value: x.Good.Text})
 		r.Unless = "the earlier issuer was retired on purpose, as after a key leak"
 		r.Cost.GivesUp = "the present issuer in new tokens, which workload identity outside the cluster may need"
 	case !isExact(x), repeated(x):
-	case !row.IsClassified() && guards(name) && (x.Good == "" || strings.HasSuffix(name, "-dir")):
-	case x.Good == "":
+	case !row.IsClassified() && guards(name) && (x.Good.IsAbsent() || strings.HasSuffix(name, "-dir")):
+	case x.Good.IsAbsent():
 		r = p.edit(restoring(x), removeFlag(name))
 		if r.Unless = onPurpose; name == "emulated-version" {
 			r.Cost.GivesUp = "the option to roll back to the emulated version"
@@ -281,7 +281,7 @@ func (p faultyPod) undoFlag(x sibling.Change) (r checks.Remedy) {
 		}
 	case stateful(name) && x.Edit == setup.Removed && !x.Needed && !x.ChangedTogether: // this instance may never have had it
 	default:
-		if r = p.edit(restoring(x), setFlag(name, x.Good)); x.Edit != setup.Removed || !x.Needed {
+		if r = p.edit(restoring(x), setFlag(name, x.Good.Text)); x.Edit != setup.Removed || !x.Needed {
 			r.Unless = onPurpose
 		}
 	}
@@ -289,19 +289,19 @@ func (p faultyPod) undoFlag(x sibling.Change) (r checks.Remedy) {
 }
 
 // onNode returns the remedy for an edit that restarts the kubelet or another reader of a file. file may be nil or empty.
-func onNode(x sibling.Change, file *edit.File) checks.Remedy {
+func onNode(x drift.Drift, file *edit.File) checks.Remedy {
 	if file == nil || len(file.Changes) == 0 {
 		return checks.Remedy{}
 	}
 	return checks.Remedy{
 		Title: restoring(x), Action: file, Unless: onPurpose,
-		Risk: checks.Disruptive, Effect: restartEffect(x.Program), Cost: effect.Cost{Undo: effect.Journal},
+		Risk: checks.Disruptive, Effect: restartEffect(x.Program()), Cost: effect.Cost{Undo: effect.Journal},
 	}
 }
 
 // revertOf describes a change for ktriage fix revert.
-func revertOf(x sibling.Change) *edit.Revert {
-	r := &edit.Revert{Source: checks.List(x.GoodFrom, 3), Found: []string{x.Name + "=" + x.Value}, KeepExplicit: x.File == ""}
+func revertOf(x drift.Drift) *edit.Revert {
+	r := &edit.Revert{Source: checks.List(x.GoodFrom, 3), Found: []string{x.Setting + "=" + x.Present.Text}, KeepExplicit: x.File == ""}
 	switch x.Source {
 	case baseline.Replica:
 		r.Replicas = x.GoodFrom
@@ -316,89 +316,89 @@ func revertOf(x sibling.Change) *edit.Revert {
 }
 
 // weighDependents withholds an edit if data or credentials may have come to depend on the present value.
-func (p faultyPod) weighDependents(x sibling.Change, r checks.Remedy, file *edit.File) checks.Remedy {
-	d := setup.DependencyOf(x.Program, x.Back())
-	isShared := x.Good != "" && (x.Source == baseline.Replica || x.Source == baseline.Kubeadm)
+func (p faultyPod) weighDependents(x drift.Drift, r checks.Remedy, file *edit.File) checks.Remedy {
+	d := setup.DependencyOf(x.Program(), x.Back())
+	isShared := !x.Good.IsAbsent() && (x.Source == baseline.Replica || x.Source == baseline.Kubeadm)
 	switch {
-	case d.Dependents == "", x.Value == "", lostIssuer(x): // which keeps the present value
+	case d.Dependents == "", x.Present.IsAbsent(), lostIssuer(x): // which keeps the present value
 		return r
 	case d.IsExternal && !p.healthy: // nobody can log in now
 		return r
 	case isShared && file.HasCommand(): // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
 		file.Revert = nil
-		return borrowing(strings.TrimPrefix(x.Name, "--"), r)
+		return borrowing(strings.TrimPrefix(x.Setting, "--"), r)
 	}
-	file.Revert.Unsafe = fmt.Sprintf("%s may depend on the present value of %s; to take it back, %s", d.Dependents, x.Name, d.SafeWay)
+	file.Revert.Unsafe = fmt.Sprintf("%s may depend on the present value of %s; to take it back, %s", d.Dependents, x.Setting, d.SafeWay)
 	manual := byHand(x)
 	manual.Title, manual.Action = manual.Title+"; "+file.Revert.Unsafe, file
 	return manual
 }
 
-func byHand(x sibling.Change) checks.Remedy {
+func byHand(x drift.Drift) checks.Remedy {
 	r := checks.Remedy{Title: "revert the last edit of {file}", Command: "vi {file}", Where: effect.Node, Risk: checks.Disruptive, Effect: effect.EditManifest}
 	switch {
 	case len(x.List.Undecided) > 0:
 		r.Title = restoring(x)
-	case x.Edit != setup.Touched && x.Good == "" && (x.Aspect == sibling.Flags || x.Aspect == sibling.KubeletConfig) && guards(strings.ToLower(x.Name)):
-		r.Title = "correct " + x.Name
+	case x.Edit != setup.Touched && x.Good.IsAbsent() && (x.Aspect == drift.Flags || x.Aspect == drift.KubeletConfig) && guards(strings.ToLower(x.Setting)):
+		r.Title = "correct " + x.Setting
 	case x.Edit != setup.Touched:
 		r.Title = restoring(x)
 	case x.File == "":
-		r.Title = fmt.Sprintf("revert the last change to the configuration of %s", x.Program)
+		r.Title = fmt.Sprintf("revert the last change to the configuration of %s", x.Program())
 	}
-	entry, _ := setup.LookupService(x.Aspect.Table(), x.Name)
-	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Name, "--")))
+	entry, _ := setup.LookupService(x.Aspect.Table(), x.Setting)
+	state, holdsState := cluster.LookupStatefulFlag(cmp.Or(x.Flag, strings.TrimPrefix(x.Setting, "--")))
 	switch {
-	case x.Aspect == sibling.MountPaths && x.Good == "":
+	case x.Aspect == drift.MountPaths && x.Good.IsAbsent():
 		r.Unless = "a configuration file names a file or a socket in that mount"
-	case x.Aspect == sibling.PodFields:
-		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Name == host.SidecarsField {
+	case x.Aspect == drift.PodFields:
+		if r.Title, r.Unless = "keep a copy of the manifest outside its directory, then "+r.Title, onPurpose; x.Setting == host.SidecarsField {
 			r.Unless = "one of the added containers is a KMS plugin or a proxy that the component needs"
 		}
-	case x.Aspect == sibling.NetworkConfig:
+	case x.Aspect == drift.NetworkConfig:
 		r.Unless = "the network plugin generates this file from a configuration of its own"
-	case x.Aspect == sibling.RuntimeConfig:
+	case x.Aspect == drift.RuntimeConfig:
 		r.Unless = "existing containers depend on the present value for their stored data or their sandboxing"
-	case x.Aspect == sibling.UnitSettings && entry.Repair == "":
-		r.Unless = "the present value of " + x.Name + " is intended"
-	case x.Aspect == sibling.Flags && repeated(x) && onlyGained(x):
+	case x.Aspect == drift.UnitSettings && entry.Repair == "":
+		r.Unless = "the present value of " + x.Setting + " is intended"
+	case x.Aspect == drift.Flags && repeated(x) && onlyGained(x):
 		r.Unless = onPurpose
-	case x.Aspect == sibling.Flags && repeated(x): // no value is lost
+	case x.Aspect == drift.Flags && repeated(x): // no value is lost
 		r.Unless = "the missing values were retired on purpose, as after a key leak"
-	case x.Aspect == sibling.HostPaths, strings.HasSuffix(x.Name, "-dir"), holdsState:
+	case x.Aspect == drift.HostPaths, strings.HasSuffix(x.Setting, "-dir"), holdsState:
 		r.Unless = hasNewerData
 	case mayBeProgress(x):
 		r.Unless = "the setting was changed to migrate or harden the cluster, because the old value may then be stale or less secure"
 	}
-	if x.Unit != "" && x.Aspect == sibling.Flags {
+	if x.Unit != "" && x.Aspect == drift.Flags {
 		r.Unless = cmp.Or(r.Unless, onPurpose)
 	}
 	if state.Caution != "" {
 		r.Title += "; " + state.Caution
 	}
 	switch {
-	case x.Pending:
+	case x.IsPending:
 		r.Title = andThen(r.Title, ", before the kubelet restarts")
-	case x.Aspect == sibling.Files && x.Flag != "":
-		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
-	case x.Aspect == sibling.NetworkConfig: // the runtime reloads it
+	case x.Aspect == drift.Files && x.Flag != "":
+		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program()), ""
+	case x.Aspect == drift.NetworkConfig: // the runtime reloads it
 		r.Effect, r.Cost.Confined = effect.StartPods, true
-	case x.Unit != "" && x.File != "" && x.Aspect != sibling.KubeletConfig:
+	case x.Unit != "" && x.File != "" && x.Aspect != drift.KubeletConfig:
 		r.Title, r.Command = andThen(r.Title, ", and restart "+x.Unit), "vi {file} && systemctl daemon-reload && systemctl restart {unit}"
-		if r.Effect = restartEffect(x.Program); x.Program == condition.Etcd { // without its data it may create an empty cluster
+		if r.Effect = restartEffect(x.Program()); x.Program() == condition.Etcd { // without its data it may create an empty cluster
 			r.If = "etcd's data directory is in place"
 		} else {
 			r.Cost.Restarts, r.Cost.NamesRestart = x.Unit, true
 		}
-	case x.Program == condition.Kubelet && x.File == "":
+	case x.Program() == condition.Kubelet && x.File == "":
 		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "", effect.StartPods
-	case x.Program == condition.Kubelet:
+	case x.Program() == condition.Kubelet:
 		r.Title, r.Command, r.Effect = andThen(r.Title, ", and restart the kubelet"), "vi {file} && {restart kubelet}", effect.StartPods
 		r.Cost.Restarts, r.Cost.NamesRestart = "the kubelet", true
 	case x.File == "":
 		r.Command = "vi {etc manifests/{component}.yaml}"
 	case !strings.Contains(x.File, "/manifests/"):
-		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program), ""
+		r.Title, r.Command = fmt.Sprintf("restore {file}, and restart %s", x.Program()), ""
 	}
 	return r
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestUndo(t *testing.T) {
@@ -46,15 +46,15 @@ func TestUndo(t *testing.T) {
 		{"service-account-issuer", "https://a,https://b", "https://a", "", byHandOnly, true},
 		{"advertise-address", "10.0.0.9", "theirs", "", byHandOnly, true},
 	} {
-		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{
-			Aspect: sibling.Flags, Name: "--" + tt.name, Value: tt.value, Good: tt.good, Theirs: tt.good == "theirs",
-			Source: baseline.Replica, GoodFrom: []string{"cp-2"},
+		x := drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.APIServer}, Nodes: []string{"cp-1"}, Setting: "--" + tt.name},
+			Present: drift.ValueOf(tt.value), Good: drift.ValueOf(tt.good), Changed: true, Source: baseline.Replica,
+			NodeSetting: drift.NodeSetting{Aspect: drift.Flags, Theirs: tt.good == "theirs", GoodFrom: []string{"cp-2"}},
 		}
 		if tt.value == "" {
 			x.Edit = setup.Removed
 		}
-		_, x.Needed = setup.Serves(x.Program, tt.name)
+		_, x.Needed = setup.Serves(x.Program(), tt.name)
 		p := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1", flags: map[string]string{tt.has: "/x"}}}
 		r := p.undoOne(x)
 		command := byHandOnly
@@ -75,20 +75,23 @@ func TestUndo(t *testing.T) {
 
 func TestARecordedValueIsNotRestoredIfItOpensTheClusterOrLeadsToOtherData(t *testing.T) {
 	for _, tt := range []struct {
-		aspect           sibling.Aspect
+		aspect           drift.Aspect
 		name, value, old string
 		command          bool
 	}{
-		{sibling.Flags, "--authorization-mode", "Node,RBAC", "AlwaysAllow", false},
-		{sibling.Flags, "--etcd-servers", "https://new:2379", "https://old:2379", false},
-		{sibling.KubeletConfig, "authentication.anonymous.enabled", "false", "true", false},
-		{sibling.Flags, "--max-requests-inflight", "1", "800", true},
-		{sibling.Flags, "--kubelet-client-key", "", "/pki/own.key", true},
+		{drift.Flags, "--authorization-mode", "Node,RBAC", "AlwaysAllow", false},
+		{drift.Flags, "--etcd-servers", "https://new:2379", "https://old:2379", false},
+		{drift.KubeletConfig, "authentication.anonymous.enabled", "false", "true", false},
+		{drift.Flags, "--max-requests-inflight", "1", "800", true},
+		{drift.Flags, "--kubelet-client-key", "", "/pki/own.key", true},
 	} {
-		x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: tt.value, Good: tt.old, Source: baseline.Record, GoodFrom: []string{sibling.LastHealthy}}
-		if tt.aspect == sibling.KubeletConfig {
-			x.Program = condition.Kubelet
+		x := drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.APIServer}, Nodes: []string{"cp-1"}, Setting: tt.name},
+			Present: drift.ValueOf(tt.value), Good: drift.ValueOf(tt.old), Changed: true, Source: baseline.Record,
+			NodeSetting: drift.NodeSetting{Aspect: tt.aspect, GoodFrom: []string{drift.LastHealthy}},
+		}
+		if tt.aspect == drift.KubeletConfig {
+			x.Programs[0] = condition.Kubelet
 		}
 		r := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undo(x)
 		if hasEdit(r) != tt.command || !tt.command && byHand(x).Unless == "" {
@@ -98,8 +101,11 @@ func TestARecordedValueIsNotRestoredIfItOpensTheClusterOrLeadsToOtherData(t *tes
 }
 
 func TestAnAddedMountIsNotADirectoryToRemove(t *testing.T) {
-	x := sibling.Change{Program: condition.APIServer, Edit: setup.Added}
-	x.Difference = sibling.Difference{Aspect: sibling.MountPaths, Name: "/run/kms", Value: "mounted", GoodFrom: []string{sibling.LastHealthy}}
+	x := drift.Drift{
+		Address: drift.Address{Programs: []condition.Program{condition.APIServer}, Setting: "/run/kms"},
+		Present: drift.ValueOf("mounted"), Good: drift.ValueOf(""), Changed: true, Edit: setup.Added,
+		NodeSetting: drift.NodeSetting{Aspect: drift.MountPaths, GoodFrom: []string{drift.LastHealthy}},
+	}
 	if r := byHand(x); !strings.HasPrefix(r.Title, "remove the volumeMount of /run/kms") || r.Unless == "" {
 		t.Errorf("got %q, unless %q", r.Title, r.Unless)
 	}
@@ -111,7 +117,11 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 		{"env.TOKEN", "", "a value", "restore env.TOKEN as on cp-2, from a manifest or a backup that has it", onPurpose},
 		{"sidecars", "kms", "", "remove sidecars", "KMS plugin"},
 	} {
-		r := byHand(sibling.Change{Difference: sibling.Difference{Aspect: sibling.PodFields, Name: tt.name, Value: tt.value, Good: tt.good, GoodFrom: []string{"cp-2"}}})
+		r := byHand(drift.Drift{
+			Address: drift.Address{Setting: tt.name},
+			Present: drift.ValueOf(tt.value), Good: drift.ValueOf(tt.good), Changed: true,
+			NodeSetting: drift.NodeSetting{Aspect: drift.PodFields, GoodFrom: []string{"cp-2"}},
+		})
 		if r.Title != "keep a copy of the manifest outside its directory, then "+tt.title || !strings.Contains(r.Unless, tt.unless) {
 			t.Errorf("%s: got %q, unless %q", tt.name, r.Title, r.Unless)
 		}
@@ -119,22 +129,25 @@ func TestUndoOfAPodFieldIsADecisionWithoutPlaceholders(t *testing.T) {
 }
 
 func TestWhatIsUndoneTogether(t *testing.T) {
-	added := func(name string) sibling.Change {
-		return sibling.Change{Program: condition.Controllers, Edit: setup.Added, Nodes: []string{"cp-1", "cp-2"},
-			Difference: sibling.Difference{Aspect: sibling.Flags, Name: "--" + name, Value: "300s", GoodFrom: []string{sibling.Kubeadm}}}
+	added := func(name string) drift.Drift {
+		return drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.Controllers}, Nodes: []string{"cp-1", "cp-2"}, Setting: "--" + name},
+			Present: drift.ValueOf("300s"), Good: drift.ValueOf(""), Changed: true, Edit: setup.Added,
+			NodeSetting: drift.NodeSetting{Aspect: drift.Flags, GoodFrom: []string{drift.Kubeadm}},
+		}
 	}
-	recorded := func(x sibling.Change) sibling.Change {
-		x.Healthy, x.Changed, x.GoodFrom, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{sibling.LastHealthy}, true
+	recorded := func(x drift.Drift) drift.Drift {
+		x.Healthy, x.At, x.GoodFrom, x.ChangedTogether = time.Unix(1, 0), time.Unix(600, 0), []string{drift.LastHealthy}, true
 		return x
 	}
-	undated := func(x sibling.Change) sibling.Change { x.Changed = time.Time{}; return x }
-	weeksLater := func(x sibling.Change) sibling.Change { x.Changed = x.Changed.AddDate(0, 0, 14); return x }
-	on := func(node string, x sibling.Change) sibling.Change { x.Nodes = []string{node}; return x }
+	undated := func(x drift.Drift) drift.Drift { x.At = time.Time{}; return x }
+	weeksLater := func(x drift.Drift) drift.Drift { x.At = x.At.AddDate(0, 0, 14); return x }
+	on := func(node string, x drift.Drift) drift.Drift { x.Nodes = []string{node}; return x }
 	lease, renew, unrelated := added("leader-elect-lease-duration"), added("leader-elect-renew-deadline"), added("min-resync-period")
 	const alone, both = "--remove-flag leader-elect-lease-duration", "--remove-flag leader-elect-lease-duration --remove-flag leader-elect-renew-deadline"
 	for _, tt := range []struct {
 		name           string
-		blamed, other  sibling.Change
+		blamed, other  drift.Drift
 		command, title string
 	}{
 		{"dependent flags", lease, renew, both, "in the same edit, remove --leader-elect-renew-deadline"},
@@ -146,7 +159,7 @@ func TestWhatIsUndoneTogether(t *testing.T) {
 		{"another node's flag stays", lease, on("cp-3", renew), alone, "remove --leader-elect-lease-duration"},
 		{"no command undoes half", lease, on("cp-2", renew), "", "in the same edit, remove --leader-elect-renew-deadline"},
 	} {
-		r := undoTogether(tt.blamed, []sibling.Change{tt.blamed, tt.other}, func(x sibling.Change) checks.Remedy {
+		r := undoTogether(tt.blamed, drift.List{tt.blamed, tt.other}, func(x drift.Drift) checks.Remedy {
 			return faultyPod{pod: pod{name: "kube-controller-manager"}}.undoOne(x)
 		})
 		command := ""
@@ -178,13 +191,16 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 		{"evictionSoft.memory.available", "1Gi", "20%", "more than 20% free", true},
 		{"--quota-backend-bytes", "8589934592", "4294967296", "smaller than 4294967296", false}, // its pod is not known
 	} {
-		x := sibling.Change{Program: condition.Kubelet, Nodes: []string{"cp-1"}}
-		x.Difference = sibling.Difference{Aspect: sibling.KubeletConfig, Name: tt.name, Value: tt.value, Good: tt.good, GoodFrom: []string{"cp-2"}}
+		x := drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.Kubelet}, Nodes: []string{"cp-1"}, Setting: tt.name},
+			Present: drift.ValueOf(tt.value), Good: drift.ValueOf(tt.good), Changed: true,
+			NodeSetting: drift.NodeSetting{Aspect: drift.KubeletConfig, GoodFrom: []string{"cp-2"}},
+		}
 		if strings.HasPrefix(tt.name, "--") {
-			x.Program, x.Aspect = condition.Etcd, sibling.Flags
+			x.Programs[0], x.Aspect = condition.Etcd, drift.Flags
 		}
 		x.File = "/etc/kubernetes/manifests/etcd.yaml"
-		if x.Program == condition.Kubelet {
+		if x.Program() == condition.Kubelet {
 			x.File = "/var/lib/kubelet/config.yaml"
 		}
 		r := Undo(&entity.List{}, x)
@@ -197,17 +213,20 @@ func TestOnlyAGuardedCommandLowersACapacity(t *testing.T) {
 func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 	for _, tt := range []struct {
 		program             condition.Program
-		aspect              sibling.Aspect
+		aspect              drift.Aspect
 		name, source, title string
 		restart             effect.Kind
 	}{
-		{condition.Etcd, sibling.UnitSettings, "User", sibling.UnitFile, "correct or relax User", effect.RestartMember},
-		{condition.Etcd, sibling.UnitSettings, "MemoryMax", sibling.UnitFile, "raise MemoryMax", effect.RestartMember},
-		{condition.Kubelet, sibling.Flags, "--read-only-port", sibling.UnitFile, "correct or remove", effect.StartPods},
-		{condition.Runtime, sibling.RuntimeConfig, "runtimes.gvisor.runtime_type", sibling.Upstream, "correct runtimes.gvisor.runtime_type, and restart x.service; if v is the intended value", effect.StartPods},
+		{condition.Etcd, drift.UnitSettings, "User", drift.UnitFile, "correct or relax User", effect.RestartMember},
+		{condition.Etcd, drift.UnitSettings, "MemoryMax", drift.UnitFile, "raise MemoryMax", effect.RestartMember},
+		{condition.Kubelet, drift.Flags, "--read-only-port", drift.UnitFile, "correct or remove", effect.StartPods},
+		{condition.Runtime, drift.RuntimeConfig, "runtimes.gvisor.runtime_type", drift.Upstream, "correct runtimes.gvisor.runtime_type, and restart x.service; if v is the intended value", effect.StartPods},
 	} {
-		x := sibling.Change{Program: tt.program, Unit: "x.service", Edit: setup.Added}
-		x.Difference = sibling.Difference{Aspect: tt.aspect, Name: tt.name, Value: "v", File: "/a.conf", GoodFrom: []string{tt.source}}
+		x := drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{tt.program}, File: "/a.conf", Setting: tt.name},
+			Present: drift.ValueOf("v"), Good: drift.ValueOf(""), Changed: true, Edit: setup.Added,
+			NodeSetting: drift.NodeSetting{Unit: "x.service", Aspect: tt.aspect, GoodFrom: []string{tt.source}},
+		}
 		r := byHand(x)
 		if !strings.HasPrefix(r.Title, tt.title) || r.Unless == "" || r.Effect != tt.restart || (r.If != "") != (tt.program == condition.Etcd) {
 			t.Errorf("%s: got %+v", tt.name, r)
@@ -216,9 +235,10 @@ func TestTheUndoOfAServicesSettingKeepsItConfined(t *testing.T) {
 }
 
 func TestAReplacedIssuerIsAddedAgain(t *testing.T) {
-	x := sibling.Change{Program: condition.APIServer, Nodes: []string{"cp-1"}}
-	x.Difference = sibling.Difference{
-		Aspect: sibling.Flags, Name: "--service-account-issuer", Value: "https://b", Good: "https://a", GoodFrom: []string{sibling.LastHealthy},
+	x := drift.Drift{
+		Address: drift.Address{Programs: []condition.Program{condition.APIServer}, Nodes: []string{"cp-1"}, Setting: "--service-account-issuer"},
+		Present: drift.ValueOf("https://b"), Good: drift.ValueOf("https://a"), Changed: true,
+		NodeSetting: drift.NodeSetting{Aspect: drift.Flags, GoodFrom: []string{drift.LastHealthy}},
 	}
 	r := faultyPod{pod: pod{component: "kube-apiserver", name: "kube-apiserver", node: "cp-1"}}.undoOne(x)
 	want := []edit.Change{{Op: edit.PrependFlag, Name: "service-account-issuer", Value: "https://a"}}
@@ -228,15 +248,16 @@ func TestAReplacedIssuerIsAddedAgain(t *testing.T) {
 }
 
 func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
-	added := func(flag, value string) sibling.Change {
-		return sibling.Change{Program: condition.Kubelet, Unit: "kubelet.service", Edit: setup.Added, Nodes: []string{"cp-1"}, Difference: sibling.Difference{
-			Aspect: sibling.Flags, Name: flag, Value: value, File: "/etc/default/kubelet", GoodFrom: []string{sibling.UnitFile},
-			Source: baseline.UnitDefault, Changed: time.Unix(600, 0),
-		}}
+	added := func(flag, value string) drift.Drift {
+		return drift.Drift{
+			Address: drift.Address{Programs: []condition.Program{condition.Kubelet}, Nodes: []string{"cp-1"}, File: "/etc/default/kubelet", Setting: flag},
+			Present: drift.ValueOf(value), Good: drift.ValueOf(""), Changed: true, Source: baseline.UnitDefault, Edit: setup.Added, At: time.Unix(600, 0),
+			NodeSetting: drift.NodeSetting{Unit: "kubelet.service", Aspect: drift.Flags, GoodFrom: []string{drift.UnitFile}},
+		}
 	}
 	blamed := added("--container-runtime", "remote")
 	for _, tt := range []struct {
-		other sibling.Change
+		other drift.Drift
 		want  int
 	}{
 		{added("--v", "4"), 1},
@@ -244,9 +265,9 @@ func TestASettingThatNeedsADrainedNodeIsNotUndoneWithAnother(t *testing.T) {
 		{added("--container-runtime-endpoint", "unix:///run/other.sock"), 1},
 		{added("--container-runtime-endpoint", "unix:///run/containerd/containerd.sock"), 1}, // the default
 	} {
-		r := undoTogether(blamed, []sibling.Change{blamed, tt.other}, faultyPod{}.undoOne)
+		r := undoTogether(blamed, drift.List{blamed, tt.other}, faultyPod{}.undoOne)
 		if got := r.Action.(*edit.File).Changes; len(got) != tt.want {
-			t.Errorf("with %s: got %v, want %d changes", tt.other.Name, got, tt.want)
+			t.Errorf("with %s: got %v, want %d changes", tt.other.Setting, got, tt.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
@@ -64,7 +65,7 @@ func (p *pass) edits() {
 			switch x, isFatal := p.lossOf(i, d, flags); {
 			case isFatal:
 				fatal.add(x, i.node)
-			case d.Aspect == sibling.PodFields, d.Aspect == sibling.Probes:
+			case d.Aspect == drift.PodFields, d.Aspect == drift.Probes:
 				fields = append(fields, d.Name)
 			case d.Value == "" && d.Good == "mounted":
 				names = append(names, d.Name+" is not mounted (kubeadm mounts it)")
@@ -125,11 +126,11 @@ func (p *pass) isEdit(i instance, d sibling.Difference) bool {
 	if i.program == lifecycle.Etcd {
 		_, added := p.lasting(i)[name]
 		sameData := p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir)
-		if sameData || strings.Contains(d.Name, "Probe") || d.Aspect == sibling.Flags && !added && !p.locatesData(i, d) {
+		if sameData || strings.Contains(d.Name, "Probe") || d.Aspect == drift.Flags && !added && !p.locatesData(i, d) {
 			return false
 		}
 	}
-	return d.Aspect != sibling.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })
+	return d.Aspect != drift.Flags || !slices.ContainsFunc(p.refusedFlag(i.program, name), func(r refusal) bool { return r.hop == p.Hops[0] })
 }
 
 // addedMounts lists the mounts that kubeadm does not know.

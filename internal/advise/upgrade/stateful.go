@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -51,7 +52,7 @@ func rewriteOf(i instance, differences []sibling.Difference) rewrite {
 	r := rewrite{i.flags, map[string]string{}}
 	maps.Copy(r.after, i.flags)
 	for _, d := range differences {
-		if d.Aspect == sibling.Flags {
+		if d.Aspect == drift.Flags {
 			r.after[strings.TrimPrefix(d.Name, "--")] = d.Good
 		}
 	}
@@ -82,13 +83,13 @@ func (r rewrite) locksOut(flag string) bool {
 	case flag == "oidc-groups-prefix" && r.before["oidc-groups-claim"] == "":
 		return false // there are no groups to rename
 	case flag == "oidc-username-prefix", flag == "oidc-groups-prefix": // an added prefix also renames the subjects of role bindings
-		return after != sibling.IsSet && effectiveOIDC(r.before, flag) != effectiveOIDC(r.after, flag)
+		return after != drift.IsSet && effectiveOIDC(r.before, flag) != effectiveOIDC(r.after, flag)
 	case slices.Contains(oidcFlags, flag):
 		before, after = effectiveOIDC(r.before, flag), effectiveOIDC(r.after, flag)
 	case slices.Contains(authorizerFlags, flag) && r.before["authorization-config"] == "" && r.after["authorization-config"] != "":
 		return false // the stored configuration moves them to that file
 	}
-	if before == "" || after == sibling.IsSet {
+	if before == "" || after == drift.IsSet {
 		return false
 	}
 	for entry := range strings.SplitSeq(before, ",") {
@@ -118,23 +119,23 @@ func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, 
 		return loss{i.program, d.Name, "with changed settings, which can make the " + dependents + " unusable: " + d.String(), change}, true
 	}
 	switch d.Aspect {
-	case sibling.Flags:
+	case drift.Flags:
 		flag := strings.TrimPrefix(d.Name, "--")
 		if dependents := dependentsOf(i.program, flag); dependents != "" && r.locksOut(flag) {
 			return lossFor(dependents, p.howToKeep(i.program, flag, d.Value))
 		}
-	case sibling.HostPaths:
+	case drift.HostPaths:
 		for _, flag := range slices.Sorted(maps.Keys(i.flags)) {
 			dependents, file := dependentsOf(i.program, flag), i.flags[flag]
 			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && kube.IsMounted([]string{d.Value}, i.Manifest.OnHost(file)) {
 				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Good+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
 			}
 		}
-	case sibling.KubeletConfig:
+	case drift.KubeletConfig:
 		if d.Name == "authentication.x509.clientCAFile" && d.Value != "" && i.flags["client-ca-file"] == "" {
 			return lossFor("issued certificates", "store the present value of "+d.Name+" in "+storeOf(i.program)+", which all nodes share")
 		}
-	case sibling.PodFields:
+	case drift.PodFields:
 		if d.Name == "sidecars" && isKMSPlugin(i, d.Value) {
 			return lossFor("encrypted objects", "")
 		}
@@ -160,7 +161,7 @@ func (p *pass) possibleKMSPlugins(i instance, differences []sibling.Difference) 
 		}
 	}
 	for _, d := range differences {
-		if d.Aspect == sibling.PodFields && d.Name == "sidecars" && d.Value != "" && !isKMSPlugin(i, d.Value) {
+		if d.Aspect == drift.PodFields && d.Name == "sidecars" && d.Value != "" && !isKMSPlugin(i, d.Value) {
 			parts = append(parts, "the sidecar "+d.Value)
 		}
 	}

@@ -11,18 +11,15 @@ import (
 	"testing"
 )
 
-// stepProducers lists the packages that may write a remedy, or give one to a finding.
-var stepProducers = []string{
-	"checks",
-	"internal/advise",
-	// These declare the checks of the configuration and of the catalogue.
-	"internal/config",
-	"internal/parse/interpret",
-	// These are the changes that ktriage pending proposes. Only package advise gives them to a finding.
-	"internal/scheduling/pending",
-}
+// checkPackages may give remedies to a finding. The last three declare the checks of the configuration, of the catalogue
+// and of an upgrade.
+var checkPackages = []string{"checks", "internal/config", "internal/parse/interpret", "internal/advise/upgrade"}
 
-// stepWrites returns where files write a remedy, or change the remedies of a finding.
+// plannerPackages may write a remedy, but not change those of a finding. Package pending has the changes that ktriage
+// pending proposes.
+var plannerPackages = []string{"internal/advise", "internal/scheduling/pending"}
+
+// stepWrites returns where files change the remedies of a finding, or write a remedy outside the planner.
 func stepWrites(t *testing.T, c proseChecker, path string, files ...*ast.File) []token.Position {
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}}
 	if _, err := (&types.Config{Importer: c.importer}).Check(path, c.fset, files, info); err != nil {
@@ -50,6 +47,8 @@ func stepWrites(t *testing.T, c proseChecker, path string, files ...*ast.File) [
 		}
 		return false
 	}
+	dir := strings.TrimPrefix(path, module+"/")
+	isPlanner := under(dir, plannerPackages) && dir != "internal/advise/annotate"
 	isWrite := func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -59,7 +58,7 @@ func stepWrites(t *testing.T, c proseChecker, path string, files ...*ast.File) [
 		case *ast.Ident:
 			return methods[info.Uses[n]]
 		case *ast.CompositeLit:
-			return len(n.Elts) > 0 && info.TypeOf(n) == checks.Scope().Lookup("Remedy").Type()
+			return !isPlanner && len(n.Elts) > 0 && info.TypeOf(n) == checks.Scope().Lookup("Remedy").Type()
 		}
 		return false
 	}
@@ -79,7 +78,7 @@ func TestOnlyChecksAndThePlannerProduceSteps(t *testing.T) {
 	c := newProseChecker(t, all)
 	for _, p := range all {
 		dir, ours := strings.CutPrefix(p.ImportPath, module+"/")
-		if !ours || under(dir, stepProducers) || !slices.Contains(p.Deps, module+"/checks") {
+		if !ours || under(dir, checkPackages) || !slices.Contains(p.Deps, module+"/checks") {
 			continue
 		}
 		var files []*ast.File
@@ -91,7 +90,7 @@ func TestOnlyChecksAndThePlannerProduceSteps(t *testing.T) {
 			files = append(files, file)
 		}
 		for _, at := range stepWrites(t, c, p.ImportPath, files...) {
-			t.Errorf("%s produces a step; record what was found, and let a check or package advise write the step", at)
+			t.Errorf("%s produces a step; attach what was found, and let a check or a producer of package advise write the step", at)
 		}
 	}
 
@@ -111,6 +110,19 @@ func TestOnlyChecksAndThePlannerProduceSteps(t *testing.T) {
 		}
 		if got := len(stepWrites(t, c, "p", file)); got != want {
 			t.Errorf("%s: got %d writes, want %d", statement, got, want)
+		}
+	}
+}
+
+func TestThePlannerKnowsAChangeOnlyAsADrift(t *testing.T) {
+	// These two compare nodes themselves: annotate to describe a suspect, and upgrade to predict what kubeadm rewrites.
+	comparing := []string{"internal/advise/annotate", "internal/advise/upgrade"}
+	for _, p := range list(t, "./internal/advise/...") {
+		for _, imported := range p.Imports {
+			isComparison := under(imported, []string{"internal/model/sibling", "internal/model/filecopy"})
+			if isComparison && !under(p.ImportPath, comparing) {
+				t.Errorf("%s imports %s; read a drift.Drift instead", p.ImportPath, imported)
+			}
 		}
 	}
 }

@@ -48,7 +48,7 @@ func (w *weighing) describeDefragmentation(causes []int) {
 	for _, i := range causes {
 		v := w.edit(i)
 		if isOver := !v.Status.Bad() && !w.findings[i].Has(c.InGrace); isOver {
-			v.WithCause("defragmentation blocked requests during the run").Flag(DefragmentationOver)
+			v.WithCause("defragmentation blocked requests during the run").Attach(DefragmentationOver{})
 		}
 		log, _ := w.loggedDefragmentation(nodeOf(w.findings[i]))
 		measured, _ := w.findings[i].Measured(c.Latency)

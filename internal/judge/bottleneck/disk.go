@@ -93,7 +93,7 @@ func (d delay) describeDisks(causes []int) {
 			v.Note(checks.NoteCaveat, "the member also answers its peers late, so CPU starvation is not ruled out").Observation.Says = c.Suggests
 		}
 		if m.IsLeader && len(causes) == 1 {
-			v.With(NextLeader, d.nextLeader())
+			d.nameNextLeader(v)
 		}
 	}
 }

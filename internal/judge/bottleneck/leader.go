@@ -3,6 +3,7 @@ package bottleneck
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/budget"
 )
@@ -36,7 +37,12 @@ func (w *weighing) offerNextLeader(losses []int) {
 	if !isLocated || leader == nil || !leader.IsLeader {
 		return
 	}
+	w.nameNextLeader(w.edit(losses[0]))
+}
+
+// nameNextLeader attaches the faster leader to a finding, if there is one.
+func (w *weighing) nameNextLeader(v *checks.Verdict) {
 	if next := w.nextLeader(); next != "" {
-		w.edit(losses[0]).With(NextLeader, next)
+		v.Attach(NextLeader{next})
 	}
 }

@@ -23,7 +23,11 @@ func TestOnlyALeaderThatLosesPacketsGetsASuccessor(t *testing.T) {
 	} {
 		slow := cluster(0.001, inEtcd(in(budget.Network, 0.1, ""), in(budget.Unexplained, 0.9, "")))
 		got := weigh(slow, verdicts{tt.loss, slowAPI()})[0]
-		if !got.Has(c.Bottleneck) || !slices.Equal(got.Values(NextLeader), tt.want) {
+		var next []string
+		for _, leader := range checks.Attachments[NextLeader](got) {
+			next = append(next, leader.Member)
+		}
+		if !got.Has(c.Bottleneck) || !slices.Equal(next, tt.want) {
 			t.Errorf("%s: got the marks %v, want a bottleneck with the successor %v", name, got.Marks, tt.want)
 		}
 	}

@@ -86,8 +86,8 @@ func (w *weighing) describeLinks(causes []int) {
 			v.Note(checks.NoteCaveat, "the RTT is etcd's own measurement, so it includes any wait for a CPU")
 		}
 		if m.IsLeader && isAtOneMember {
-			v.With(NextLeader, w.nextLeader())
+			w.nameNextLeader(v)
 		}
-		v.Flag(SlowLink)
+		v.Attach(SlowLink{})
 	}
 }

@@ -7,16 +7,18 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
 	now := time.Now()
-	plugins := sibling.Difference{Name: "--enable-admission-plugins", Value: "AlwaysPullImages", Changed: now}
-	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: plugins}, now)
+	edit, _ := topology.OfChange(drift.Drift{
+		Address: drift.Address{Programs: []c.Program{c.APIServer}, Nodes: []string{"cp-1"}, Setting: "--enable-admission-plugins"},
+		Present: drift.ValueOf("AlwaysPullImages"), Good: drift.ValueOf(""), Changed: true, At: now,
+	}, now)
 	for after, want := range map[time.Duration]bool{time.Minute: true, -time.Minute: false} {
 		pull := checks.Finding{Observation: c.Observation{Kind: c.ImageUnavailable, Course: c.Course{First: now.Add(after)}}}
 		l := link.Of(link.Mention, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: pull}.Failure(), now)
@@ -29,8 +31,10 @@ func TestAnAdmissionChangeConcernsThePodsThatFailAfterIt(t *testing.T) {
 func TestTheRepairOfAnErrorIsNotTakenBack(t *testing.T) {
 	now := time.Now()
 	changed := now.Add(-20 * time.Second)
-	flag := sibling.Difference{Name: "--leader-elect-resource-lock", Value: "leases", Changed: changed}
-	edit, _ := topology.OfChange(sibling.Change{Program: c.Scheduler, Nodes: []string{"cp-1"}, Difference: flag}, now)
+	edit, _ := topology.OfChange(drift.Drift{
+		Address: drift.Address{Programs: []c.Program{c.Scheduler}, Nodes: []string{"cp-1"}, Setting: "--leader-elect-resource-lock"},
+		Present: drift.ValueOf("leases"), Good: drift.ValueOf(""), Changed: true, At: changed,
+	}, now)
 	for lastLogged, want := range map[time.Duration]bool{10 * time.Second: true, -3 * time.Second: false} {
 		exit := checks.Finding{
 			Status:      checks.Critical,
@@ -49,8 +53,10 @@ func TestTheRepairOfAnErrorIsNotTakenBack(t *testing.T) {
 
 func TestAnEditThatWaitsForAStoppedKubeletIsNotTakenBack(t *testing.T) {
 	now := time.Now()
-	flag := sibling.Difference{Name: "--audit-log-path", Value: "/var/log/audit.log", Changed: now.Add(-time.Minute)}
-	edit, _ := topology.OfChange(sibling.Change{Program: c.APIServer, Nodes: []string{"cp-1"}, Difference: flag}, now)
+	edit, _ := topology.OfChange(drift.Drift{
+		Address: drift.Address{Programs: []c.Program{c.APIServer}, Nodes: []string{"cp-1"}, Setting: "--audit-log-path"},
+		Present: drift.ValueOf("/var/log/audit.log"), Good: drift.ValueOf(""), Changed: true, At: now.Add(-time.Minute),
+	}, now)
 	exit := checks.Finding{Status: checks.Critical, Observation: c.Observation{Kind: c.ConfigInvalid, Entity: c.Entity{Program: c.Kubelet, Node: "cp-1"}}}
 	for symptom, want := range map[c.Kind]bool{c.ConfigNotApplied: false, c.FatalError: true} {
 		naming := checks.Finding{Status: checks.Warning, Marks: []string{c.FlagName.Mark("audit-log-path")}, Observation: c.Observation{Kind: symptom}}

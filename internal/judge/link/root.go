@@ -3,6 +3,7 @@ package link
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -106,7 +107,7 @@ func maySettingCauseRoot(x *pair) bool {
 
 func leadsAgain(x *pair) bool { return x.failure.Search.Run.LeadsAgain() }
 
-// ServerIsBack marks the error of a client whose server works again with its present settings.
-const ServerIsBack c.Flag = "server-is-back"
+// ServerIsBack is attached to the error of a client whose server works again with its present settings.
+type ServerIsBack struct{}
 
-func rootAwaitsRetry(x *pair) bool { return x.failure.Root.Has(ServerIsBack) }
+func rootAwaitsRetry(x *pair) bool { return checks.HasAttachment[ServerIsBack](x.failure.Root) }

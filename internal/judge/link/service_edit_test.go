@@ -7,20 +7,21 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 func TestAnEditIsUndoneFirstOnlyIfItsServiceHasFailedSince(t *testing.T) {
 	const file = "/etc/systemd/system/kube-scheduler.service"
 	now := time.Now()
 	edited := now.Add(-5 * time.Minute)
-	edit, _ := topology.OfChange(sibling.Change{
-		Program: c.Scheduler, Nodes: []string{"cp-1"}, Edit: setup.Touched, Unit: "kube-scheduler.service",
-		Difference: sibling.Difference{Aspect: sibling.Files, Name: file, File: file, Changed: edited},
+	edit, _ := topology.OfChange(drift.Drift{
+		Address: drift.Address{Programs: []c.Program{c.Scheduler}, Nodes: []string{"cp-1"}, File: file, Setting: file},
+		Present: drift.ValueOf(""), Good: drift.ValueOf(""), Changed: true, Edit: setup.Touched, At: edited,
+		NodeSetting: drift.NodeSetting{Unit: "kube-scheduler.service", Aspect: drift.Files},
 	}, now)
 	exit := func(p c.Program, node string, after time.Duration) checks.Finding {
 		v := new(checks.Verdict).On(p, node).During(edited.Add(after), now)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/operator"
 )
@@ -12,9 +11,8 @@ import (
 // A Controller is an examined workload, with what it means for a finding.
 type Controller struct {
 	operator.Examination
-	Finding diagnose.Hop
-	Role    Role
-	Defect  Defect
+	Role   Role
+	Defect Defect
 	// Denial is the refused request of the defect LacksPermission.
 	Denial operator.Denial
 	// IsGuess says that only a name ties the workload to the finding.
@@ -64,7 +62,6 @@ const (
 func (x examined) as(role Role, f fault) Controller {
 	return Controller{
 		Examination:  x.Examination,
-		Finding:      diagnose.Hop{Check: x.finding.Check, Target: x.finding.Target},
 		Role:         role,
 		Defect:       f.defect,
 		Denial:       f.denial,

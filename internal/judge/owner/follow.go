@@ -20,11 +20,8 @@ import (
 
 // Follow rewrites the findings whose controller was examined. If its workload has a fault, the workload becomes the subject.
 // Otherwise the finding says what was seen of it. A finding keeps its check and its target.
-// Follow also returns the controllers of the findings that it has rewritten.
-func Follow(
-	s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem, all operator.Examined,
-) ([]checks.Finding, []Controller) {
-	var controllers []Controller
+// It attaches the [Controller] to each finding that it has rewritten.
+func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem, all operator.Examined) []checks.Finding {
 	findings = slices.Clone(findings)
 	for _, t := range trails(s, findings, problems) {
 		seen, ok := all.ByLead[t.lead.ID()]
@@ -36,26 +33,26 @@ func Follow(
 		switch cause, found := x.fault(); {
 		case t.isYoung && (!found || !x.stopsWork(cause) || cause.defect == CannotStart): // a new pod may still get its image
 		case found && x.isOnlyDeadlocked(cause):
-			controllers = append(controllers, x.as(FailingBackend, cause))
+			f.Revise().Attach(x.as(FailingBackend, cause))
 		case found && x.explains(cause):
 			x.blame(f, cause)
 			adoptWorkload(findings, f, x.Workload.Ref)
 			x.deferToNodes(findings, f, cause)
-			controllers = append(controllers, x.as(x.roleAsCause(), cause))
+			f.Revise().Attach(x.as(x.roleAsCause(), cause))
 		case t.duty.isAwaited(): // the finding has its own reason
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
 			x.describe(f, cause)
 			if x.duty == serving && !found {
 				suspectRoute(s, f)
 			}
-			controllers = append(controllers, x.as(Unexplained, fault{}))
+			f.Revise().Attach(x.as(Unexplained, fault{}))
 		case t.duty.holdsLease():
 			if x.mentionError(f) {
-				controllers = append(controllers, x.as(LogsErrors, fault{}))
+				f.Revise().Attach(x.as(LogsErrors, fault{}))
 			}
 		}
 	}
-	return findings, controllers
+	return findings
 }
 
 // isOnlyDeadlocked reports whether the workload lacks its pods only because its own webhook rejects them.
@@ -82,8 +79,8 @@ func (x examined) stopsWork(f fault) bool { return !f.passing && (x.isDown() || 
 
 func (x examined) isDown() bool { return x.Ready == 0 || x.Pod.State == operator.Crashing }
 
-// UnschedulablePod marks a finding whose controller does not run, with the pod for which the scheduler finds no node.
-const UnschedulablePod c.Key = "unschedulable-pod"
+// An UnschedulablePod is attached to a finding whose controller does not run, because the scheduler finds no node for that pod.
+type UnschedulablePod struct{ Namespace, Name string }
 
 // blame makes the workload the subject of a finding.
 func (x examined) blame(f *checks.Finding, cause fault) {
@@ -97,7 +94,7 @@ func (x examined) blame(f *checks.Finding, cause fault) {
 		f.Revise().With(addon.Faulty, w.Ref.String())
 	}
 	if p := x.Pod; p != nil && p.State == operator.Unschedulable && !isGuess {
-		f.Revise().With(UnschedulablePod, p.Namespace+"/"+p.Name)
+		f.Revise().Attach(UnschedulablePod{p.Namespace, p.Name})
 	}
 	if x.duty == finalizing { // the deletion remains the subject, as the controller may be another
 		f.Revise().Note(checks.NoteReason, "the finalizer's name points to %s, which %s", w.Ref, cause.cause).Quote(x.attributed(cause.quote))

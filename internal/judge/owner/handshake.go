@@ -2,7 +2,6 @@ package owner
 
 import (
 	"cmp"
-	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -10,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 )
 
-// UnreachedPort marks a finding whose backend answers ktriage and not the API server, with the port of its pods.
-const UnreachedPort c.Key = "unreached-port"
+// An UnreachedPort is attached to a finding whose backend answers ktriage and not the API server. It is the port of its pods.
+type UnreachedPort int
 
 // A handshake is ktriage's own TLS connection to a pod behind a Service. It takes a port-forward, so it does not cross
 // the network between the API server and the pod.
@@ -45,6 +44,6 @@ func suspectRoute(s *collectors.Snapshot, f *checks.Finding) {
 	if !f.Has(c.TimedOut) || !wasTried || h.gap != nil {
 		return
 	}
-	f.Revise().With(UnreachedPort, strconv.Itoa(int(h.port))).
+	f.Revise().Attach(UnreachedPort(h.port)).
 		Note(checks.NoteReason, "port %d of the pod answers through a port-forward, so a firewall or a NetworkPolicy may block the API server", h.port)
 }

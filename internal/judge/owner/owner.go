@@ -85,8 +85,8 @@ type reason struct {
 	addOn string // its title; empty if the log is that of what fails
 }
 
-// NeedsClusterDNS marks the DNS error of an add-on whose taint may keep CoreDNS from starting.
-const NeedsClusterDNS c.Flag = "needs-cluster-dns"
+// NeedsClusterDNS is attached to the DNS error of an add-on whose taint may keep CoreDNS from starting.
+type NeedsClusterDNS struct{}
 
 // Explain adds its owner's last error to the root of each problem. If a finding reports that error, it becomes the root's cause instead.
 func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.Log) []checks.Finding {
@@ -106,7 +106,7 @@ func Explain(findings []checks.Finding, problems []diagnose.Problem, all []logs.
 			if r.addOn != "" && len(findings[j].Values(diagnose.GivesReason)) == 0 {
 				findings[j].Revise().WithCause("%s fails: %s", r.addOn, findings[j].Cause)
 				if o := findings[j].Observation; len(root.Values(c.Taint)) > 0 && cmp.Or(o.Blames, o.Kind) == c.DNSFailing {
-					findings[j].Marks = append(slices.Clip(findings[j].Marks), string(NeedsClusterDNS))
+					findings[j].Revise().Attach(NeedsClusterDNS{})
 				}
 			}
 			diagnose.Explain(&findings[j], root, at)

@@ -19,8 +19,8 @@ const gatedCheck checks.ID = "scheduler-gated-pods"
 // queueSettles is how long a Workload may be inadmissible, because its queue can be created just after it (heuristic).
 const queueSettles = time.Minute
 
-// InadmissibleIn is the namespace whose Workloads a job queue cannot admit.
-const InadmissibleIn c.Key = "inadmissible-in"
+// Inadmissible is attached to a finding about a job queue that cannot admit the Workloads of a namespace.
+type Inadmissible struct{ Namespace string }
 
 // QueuedNamespaces returns the first few namespaces in which a job queue holds pods back.
 func QueuedNamespaces(s *collectors.Snapshot) (namespaces []string) {
@@ -54,7 +54,7 @@ func ExplainQueue(findings []checks.Finding, queued []operator.Queued) []checks.
 	f.Revise().WithCause("Kueue cannot admit %s, such as %s/%s", checks.Count(len(stuck), "Workload"), first.Namespace, first.Name).
 		Quoting(first.Message).
 		WithEffect("their pods and Jobs do not start, however long they wait").
-		With(c.Namespace, first.Namespace).With(InadmissibleIn, first.Namespace)
+		With(c.Namespace, first.Namespace).Attach(Inadmissible{first.Namespace})
 	f.Observation.State = c.Present
 	f.Observation.Says = c.NamesCause
 	return findings

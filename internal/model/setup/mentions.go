@@ -29,8 +29,9 @@ var conditionTerms = map[c.Kind]string{c.RBACDenied: "Forbidden", c.CNINotReady:
 // of the finding's typed fields. They include none of ktriage's wording.
 type Mentions struct{ text string }
 
-// FileForSteps marks a finding whose file is only the one that its steps edit. The finding itself does not mention it.
-const FileForSteps c.Flag = "file-for-steps"
+// An EditedFile is attached to the error of a service whose file was edited just before it began.
+// The finding has that file for its steps, and does not itself mention it.
+type EditedFile struct{ Path string }
 
 // MentionsOf returns the mentions of a finding.
 func MentionsOf(f checks.Finding) Mentions {
@@ -47,7 +48,7 @@ func MentionsOf(f checks.Finding) Mentions {
 		}
 	}
 	for _, key := range nameKeys {
-		if key != "file" || !f.Has(FileForSteps) {
+		if key != "file" || !checks.HasAttachment[EditedFile](f) {
 			parts = append(parts, f.Values(key)...)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -17,7 +18,7 @@ import (
 // A backup is an earlier version of an instance's manifest or configuration file.
 type backup struct {
 	host.Backup
-	settings map[Aspect]map[string]setting
+	settings map[drift.Aspect]map[string]setting
 }
 
 // name continues "as in".
@@ -31,11 +32,11 @@ func (b backup) name() string {
 // addBackups takes the settings of the earlier versions of a file, the newest first.
 func (i *Instance) addBackups(all []host.Backup) {
 	for _, b := range all {
-		was := &Instance{Node: i.Node, settings: map[Aspect]map[string]setting{}}
+		was := &Instance{Node: i.Node, settings: map[drift.Aspect]map[string]setting{}}
 		if b.Manifest != nil {
 			was.addManifest(*b.Manifest, true)
 		} else {
-			was.set(KubeletConfig, b.Path, "", b.Settings)
+			was.set(drift.KubeletConfig, b.Path, "", b.Settings)
 		}
 		i.backups = append(i.backups, backup{b, was.settings})
 	}
@@ -50,9 +51,9 @@ func (b backup) isNewerThanRecord(i *Instance, s Stored) bool {
 	if s.Healthy == nil || b.Edit != "" {
 		return false
 	}
-	aspect := Flags
+	aspect := drift.Flags
 	if b.Manifest == nil {
-		aspect = KubeletConfig
+		aspect = drift.KubeletConfig
 	}
 	return b.Modified.After(s.Healthy.SeenAt(s.Healthy.Setup.Find(string(i.Program), i.Node, aspectNames[aspect])))
 }
@@ -122,7 +123,7 @@ func (i *Instance) preferToRecord(ds []Difference, listed int, d Difference) []D
 // during a repair.
 func (i *Instance) wasRejected(b backup) bool {
 	var args []string
-	for name, s := range i.settings[Flags] {
+	for name, s := range i.settings[drift.Flags] {
 		args = append(args, name, s.value)
 	}
 	return b.Manifest != nil && setup.RejectsOnly(i.exit.message, b.Manifest.Args[min(1, len(b.Manifest.Args)):], args)
@@ -143,7 +144,7 @@ func (i *Instance) differsFromBackup(b backup) (out []Difference) {
 				continue
 			}
 			if healthy.IsRedacted(old) {
-				old = IsSet
+				old = drift.IsSet
 			}
 			out = append(out, Difference{
 				Aspect: a, Name: name, Value: value, Good: old, File: b.Of, Changed: i.modified[b.Of],
@@ -177,7 +178,7 @@ func (f Fleet) wasRepaired(i *Instance, s Stored, replaced backup, older []backu
 	unlikeKubeadm, compared := f.Overwritten(i.Program, i.Node, s)
 	return slices.ContainsFunc(i.differsFromBackup(replaced), func(d Difference) bool {
 		isKubeadms := compared && !slices.ContainsFunc(unlikeKubeadm, func(x Difference) bool { return x.Name == d.Name })
-		if d.Aspect == Container { // kubeadm sets no limits
+		if d.Aspect == drift.Container { // kubeadm sets no limits
 			isKubeadms = d.Value == ""
 		}
 		return isKubeadms || f.isOnUneditedReplica(i, d) || slices.ContainsFunc(older, func(b backup) bool { return b.has(d) })
@@ -185,20 +186,20 @@ func (f Fleet) wasRepaired(i *Instance, s Stored, replaced backup, older []backu
 }
 
 // isRecorded reports whether the last healthy run saw an aspect of an instance in its present version.
-func (f Fleet) isRecorded(i *Instance, s Stored, a Aspect) bool {
+func (f Fleet) isRecorded(i *Instance, s Stored, a drift.Aspect) bool {
 	return s.Healthy != nil && s.Healthy.Setup.Find(string(i.Program), i.Node, aspectNames[a]) != nil && !f.upgradedSinceRecord(i, s)
 }
 
 // isSameValue compares two values of a setting, without the differences in notation.
-func isSameValue(a Aspect, name, x, y string) bool {
+func isSameValue(a drift.Aspect, name, x, y string) bool {
 	switch a {
-	case Container:
+	case drift.Container:
 		first, errFirst := resource.ParseQuantity(x)
 		second, errSecond := resource.ParseQuantity(y)
 		if errFirst == nil && errSecond == nil {
 			return first.Equal(second)
 		}
-	case KubeletConfig:
+	case drift.KubeletConfig:
 		if setup.LeavesDefault(name, x) && setup.LeavesDefault(name, y) {
 			return true
 		}

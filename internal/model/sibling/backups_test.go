@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
@@ -23,11 +24,11 @@ func with(flags ...string) flagEdit {
 	}
 }
 
-func describeAll(changes []Change) string {
+func describeAll(changes drift.List) string {
 	var out []string
 	for _, x := range changes {
-		if x.Aspect != Files {
-			out = append(out, strings.TrimSpace(fmt.Sprintf("%s %s=%s in %s, together: %t", x.Edit, x.Name, x.Good, x.GoodFrom[0], x.ChangedTogether)))
+		if x.Aspect != drift.Files {
+			out = append(out, strings.TrimSpace(fmt.Sprintf("%s %s=%s in %s, together: %t", x.Edit, x.Setting, x.Good.Text, x.GoodFrom[0], x.ChangedTogether)))
 		}
 	}
 	slices.Sort(out)
@@ -142,7 +143,7 @@ func TestAKubeletSettingSinceABackup(t *testing.T) {
 	const file = "/var/lib/kubelet/config.yaml"
 	var f Fleet
 	i := f.add(condition.Kubelet, "w-1")
-	i.set(KubeletConfig, file, "", map[string]string{"maxPods": "4", "syncFrequency": "0s"})
+	i.set(drift.KubeletConfig, file, "", map[string]string{"maxPods": "4", "syncFrequency": "0s"})
 	i.modified[file] = now
 	i.addBackups([]host.Backup{{Of: file, Path: file + "~", Settings: map[string]string{"maxPods": "200"}}})
 	changes := f.Changes(Stored{})

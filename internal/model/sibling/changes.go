@@ -10,67 +10,21 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// A Change is a difference that was made after its nodes were set up, or a file of which only that much is known.
-type Change struct {
-	Difference
-	Edit    setup.Edit
-	Program condition.Program
-	Nodes   []string // that have the same
-	Flag    string   // that names the file, if the change is to its content
-	// Modified holds the mtime of File on each of Nodes. A node is absent if that is unknown.
-	Modified map[string]time.Time
-	// Mounts are the volumeMounts that were added with a flag, which names a path in them.
-	Mounts []string
-	// Broken says what the setting refers to and is not there. It is then a fault, and not only a difference.
-	Broken string
-	// Needed is set if the functions that the setting serves cannot do without it, and no other flag has taken its place.
-	Needed bool
-	// Pending is set for a fault in a file that the running kubelet has not loaded.
-	Pending bool
-	// Behind is the minor version of the binary, if the setting makes it emulate another.
-	Behind int
-	// Unit is the systemd service that has to be restarted for it, if that is known.
-	Unit string
-	// Loaded is set if Changed is the start of the process that loaded it, and not the time of the edit.
-	Loaded bool
-	// Beside has the present values of the other settings of its aspect, on the first of Nodes.
-	Beside setup.Values
-	Fit    Fit
-	// FollowsOtherEdit is set if its file seems to have been edited and loaded between the last healthy run and its last write.
-	FollowsOtherEdit bool
-	// List is set if only some entries of a list are to be taken back.
-	List setup.ListRepair
-}
-
-// IsRoutine is [setup.IsRoutine].
-func (x Change) IsRoutine() bool {
-	return x.Fit != Conflicts && setup.IsRoutine(x.Program, x.Forward())
-}
-
-// Forward leads from the good value to the present one.
-func (x Change) Forward() setup.Change {
-	return setup.Change{Setting: x.Name, From: x.Good, To: x.Value}
-}
-
-// Back leads from the present value to the good one.
-func (x Change) Back() setup.Change {
-	return setup.Change{Setting: x.Name, From: x.Value, To: x.Good}
-}
-
 // mostAdded is how many added settings of one instance can all be of its last edit. Routine ones are not counted.
 const mostAdded = 3
 
-// Changes lists those of all instances.
-func (f Fleet) Changes(s Stored) (out []Change) {
+// Changes lists the differences that were made after their nodes were set up, and the files of which only that much is known.
+func (f Fleet) Changes(s Stored) (out drift.List) {
 	for _, i := range f {
 		for _, x := range f.changes(i, s) {
-			same := slices.IndexFunc(out, func(y Change) bool {
-				return y.Program == x.Program && y.Name == x.Name && y.Value == x.Value && y.Good == x.Good && y.Edit == x.Edit && x.Edit != setup.Touched &&
-					y.Pending == x.Pending
+			same := slices.IndexFunc(out, func(y drift.Drift) bool {
+				return y.Program() == x.Program() && y.Setting == x.Setting && y.Present.Text == x.Present.Text && y.Good.Text == x.Good.Text && y.Edit == x.Edit && x.Edit != setup.Touched &&
+					y.IsPending == x.IsPending
 			})
 			if same < 0 {
 				same, out = len(out), append(out, x)
@@ -89,7 +43,7 @@ func (f Fleet) Changes(s Stored) (out []Change) {
 	return out
 }
 
-func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
+func (f Fleet) changes(i *Instance, s Stored) (out drift.List) {
 	ds, compared := f.differences(i, s)
 	ds = f.compareWithBackup(i, s, f.recall(i, s, append(ds, i.overrides(ds)...)))
 	f.addSandboxImage(i, ds)
@@ -97,25 +51,26 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 	ds = slices.DeleteFunc(ds, func(d Difference) bool { return f.wouldSplitDrivers(i, d) })
 	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
 	// only if nothing else differs.
-	patched := func(d Difference) bool { return d.Aspect == PodFields && d.Assumed }
-	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(PodFields) && !patched(d) && !d.usual })
+	patched := func(d Difference) bool { return d.Aspect == drift.PodFields && d.Assumed }
+	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(drift.PodFields) && !patched(d) && !d.usual })
 	added, minor := 0, f.minor(i)
 	for _, d := range ds {
-		if d.Aspect == Files && slices.ContainsFunc(out, func(x Change) bool { return x.File == d.File && x.Value == d.Value }) {
+		if d.Aspect == drift.Files && slices.ContainsFunc(out, func(x drift.Drift) bool { return x.File == d.File && x.Present.Text == d.Value }) {
 			continue // several flags name one file
 		}
 		if i.awaitsRestart(d) {
 			continue
 		}
-		x := Change{Difference: d, Program: i.Program, Nodes: []string{i.Node}, Unit: i.unit, Beside: i.values(d.Aspect)}
+		x := i.driftOf(d)
+		x.Beside = i.values(d.Aspect)
 		x.Fit = fitOf(d, ds, x.Beside)
 		x.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.Traces.Since(d.Healthy) != nil })
 		_, needed := setup.Serves(i.Program, d.Name)
-		x.Needed = needed && i.settings[Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
+		x.Needed = needed && i.settings[drift.Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
 		switch {
 		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise, d.Unproven && d.Healthy.IsZero():
 			x.Edit = setup.Custom
-		case d.Aspect == Files:
+		case d.Aspect == drift.Files:
 			x.Flag = i.readBy[d.File]
 		case d.Value == "":
 			x.Edit = setup.Removed
@@ -125,12 +80,12 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		if d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
 			x.Behind = minor
 		}
-		if d.Aspect == KubeletConfig && i.onlySource(d.Name) {
+		if d.Aspect == drift.KubeletConfig && i.onlySource(d.Name) {
 			x.Broken = s.DNS.Unresolved(d.Name, d.Value, i.own)
 		}
-		x.Pending = d.Aspect == KubeletConfig && i.unloaded(d.Changed)
+		x.IsPending = d.Aspect == drift.KubeletConfig && i.unloaded(d.Changed)
 		lost := x.Needed && d.Value == "" && i.onlySource(d.Name) && f.Find(condition.APIServer, i.Node) != nil // a worker needs no static pods
-		if x.Pending && x.Broken == "" && !lost {
+		if x.IsPending && x.Broken == "" && !lost {
 			continue
 		}
 		out = append(out, x)
@@ -144,41 +99,63 @@ func (f Fleet) changes(i *Instance, s Stored) (out []Change) {
 		}
 	}
 	attachMounts(out)
-	out = slices.DeleteFunc(out, func(x Change) bool { return x.Aspect == MountPaths && x.Good == "" && i.usesMount(x.Name) })
+	out = slices.DeleteFunc(out, func(x drift.Drift) bool {
+		return x.Aspect == drift.MountPaths && x.Good.IsAbsent() && i.usesMount(x.Setting)
+	})
 	for _, file := range slices.Sorted(maps.Keys(i.changes)) {
-		explained := slices.ContainsFunc(out, func(x Change) bool { return x.File == file && x.Edit != setup.Custom })
-		isRewritten := file == i.fileOf(NetworkConfig) // a network plugin's pod writes it at each start
+		explained := slices.ContainsFunc(out, func(x drift.Drift) bool { return x.File == file && x.Edit != setup.Custom })
+		isRewritten := file == i.fileOf(drift.NetworkConfig) // a network plugin's pod writes it at each start
 		if file != "" && !explained && !isRewritten && !(compared && i.compares(file)) {
-			d := Difference{Aspect: Files, Name: file, File: file, Changed: i.changes[file]}
-			out = append(out, Change{Difference: d, Edit: setup.Touched, Program: i.Program, Nodes: []string{i.Node}, Flag: i.readBy[file], Unit: i.unit})
+			d := Difference{Aspect: drift.Files, Name: file, File: file, Changed: i.changes[file]}
+			x := i.driftOf(d)
+			x.Edit = setup.Touched
+			x.Flag = i.readBy[file]
+			out = append(out, x)
 		}
 	}
 	for n, x := range out {
-		isService := i.Program == condition.Kubelet || (i.unit != "" && x.Aspect != NetworkConfig && x.Aspect != Files)
-		if !isService || i.started.IsZero() || x.Edit == setup.Touched || x.Pending {
+		isService := i.Program == condition.Kubelet || (i.unit != "" && x.Aspect != drift.NetworkConfig && x.Aspect != drift.Files)
+		if !isService || i.started.IsZero() || x.Edit == setup.Touched || x.IsPending {
 			continue
 		}
 		// It takes effect at a restart, but nothing says that this one was the first.
-		mayBeOld := x.Healthy.IsZero() && i.started.Sub(x.Changed) > time.Hour
+		mayBeOld := x.Healthy.IsZero() && i.started.Sub(x.At) > time.Hour
 		if mayBeOld && x.Edit == setup.Added {
 			out[n].Edit = setup.Custom
 		}
 		if !mayBeOld || !x.Aspect.IsOfService() { // the errors that point at a unit's settings have other causes too
-			out[n].Changed, out[n].Loaded = i.started, true
+			out[n].At, out[n].Loaded = i.started, true
 		}
 	}
 	return out
 }
 
+// driftOf returns the drift of one of the instance's differences.
+func (i *Instance) driftOf(d Difference) drift.Drift {
+	return drift.Drift{
+		Kind:    drift.Setting,
+		Address: drift.Address{Programs: []condition.Program{i.Program}, Nodes: []string{i.Node}, File: d.File, Setting: d.Name},
+		Good:    drift.ValueOf(d.Good),
+		Present: drift.ValueOf(d.Value),
+		Source:  d.Source,
+		Changed: true,
+		At:      d.Changed,
+		NodeSetting: drift.NodeSetting{
+			Aspect: d.Aspect, GoodFrom: d.GoodFrom, Theirs: d.Theirs, Assumed: d.Assumed, Healthy: d.Healthy,
+			ChangedTogether: d.ChangedTogether, Unproven: d.Unproven, Unit: i.unit,
+		},
+	}
+}
+
 // attachMounts gives each flag the mounts that it uses and that the previous state of the file lacks.
-func attachMounts(changes []Change) {
+func attachMounts(changes drift.List) {
 	for _, mount := range changes {
-		if mount.Aspect != MountPaths || mount.Good != "" || !mount.ChangedTogether {
+		if mount.Aspect != drift.MountPaths || !mount.Good.IsAbsent() || !mount.ChangedTogether {
 			continue
 		}
 		for n, x := range changes {
-			if x.Aspect == Flags && kube.IsMounted([]string{mount.Name}, strings.TrimPrefix(x.Value, "unix://")) {
-				changes[n].Mounts = append(changes[n].Mounts, mount.Name)
+			if x.Aspect == drift.Flags && kube.IsMounted([]string{mount.Setting}, strings.TrimPrefix(x.Present.Text, "unix://")) {
+				changes[n].Mounts = append(changes[n].Mounts, mount.Setting)
 			}
 		}
 	}
@@ -186,7 +163,7 @@ func attachMounts(changes []Change) {
 
 // usesMount reports whether a flag names a path in a mount. The mount is then part of that flag, and cannot be removed alone.
 func (i *Instance) usesMount(mount string) bool {
-	for _, s := range i.settings[Flags] {
+	for _, s := range i.settings[drift.Flags] {
 		for path := range strings.SplitSeq(s.value, ",") {
 			if kube.IsMounted([]string{mount}, i.anyNode(strings.TrimPrefix(path, "unix://"))) {
 				return true
@@ -198,7 +175,7 @@ func (i *Instance) usesMount(mount string) bool {
 
 // onlySource reports whether no flag or drop-in can override a needed setting in the kubelet's configuration file.
 func (i *Instance) onlySource(setting string) bool {
-	flags := i.settings[Flags]
+	flags := i.settings[drift.Flags]
 	overriding := map[string]string{"clusterDNS": "cluster-dns", "clusterDomain": "cluster-domain", "staticPodPath": "pod-manifest-path"}[setting]
 	return len(flags) > 0 && flags["--"+cmp.Or(overriding, setup.KubeletFlags[setting])].value == "" && flags["--config-dir"].value == ""
 }

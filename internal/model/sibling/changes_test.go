@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
@@ -79,7 +80,7 @@ func TestChanges(t *testing.T) {
 			}
 			var got []string
 			for _, x := range f.Changes(tt.stored) {
-				got = append(got, fmt.Sprintf("%s %s on %v unlike %v", x.Edit, x.Name, x.Nodes, x.GoodFrom))
+				got = append(got, fmt.Sprintf("%s %s on %v unlike %v", x.Edit, x.Setting, x.Nodes, x.GoodFrom))
 			}
 			if s := strings.Join(got, "; "); s != tt.want {
 				t.Errorf("got  %s\nwant %s", s, tt.want)
@@ -94,7 +95,7 @@ func TestAReplacedFlagIsNotNeeded(t *testing.T) {
 			var f Fleet
 			addAPIServer(&f, 1, func(flags map[string]string) { delete(flags, removed); flags[added] = "x" })
 			xs := f.Changes(Stored{})
-			if i := slices.IndexFunc(xs, func(x Change) bool { return x.Name == "--"+removed }); i < 0 || xs[i].Needed != want {
+			if i := slices.IndexFunc(xs, func(x drift.Drift) bool { return x.Setting == "--"+removed }); i < 0 || xs[i].Needed != want {
 				t.Errorf("--%s beside --%s: got %+v, want it needed: %t", removed, added, xs, want)
 			}
 		}
@@ -110,10 +111,10 @@ func TestAPodFieldIsTheEditUnlessAFlagDiffers(t *testing.T) {
 		addAPIServer(&f, 1, edit)
 		pod, _ := kubeadm.Expected("kube-apiserver", 34, kubeadm.Config{}, kubeadm.Node{})
 		delete(pod.Fields, "spec.hostNetwork")
-		f[0].set(PodFields, manifestPath, "", pod.Fields)
+		f[0].set(drift.PodFields, manifestPath, "", pod.Fields)
 		var got []string
 		for _, x := range f.Changes(Stored{}) {
-			got = append(got, fmt.Sprint(x.Edit, " ", x.Name))
+			got = append(got, fmt.Sprint(x.Edit, " ", x.Setting))
 		}
 		if s := strings.Join(got, "; "); s != want {
 			t.Errorf("got %q, want %q", s, want)
@@ -125,7 +126,7 @@ func TestAFileThatSeveralFlagsNameIsOneChange(t *testing.T) {
 	var f Fleet
 	for n, ca := range []string{"new", "old", "old"} {
 		addAPIServer(&f, n+1, nil)
-		f[n].set(Files, "/ca.crt", "the CA in --", map[string]string{"client-ca-file": ca, "kubelet-certificate-authority": ca})
+		f[n].set(drift.Files, "/ca.crt", "the CA in --", map[string]string{"client-ca-file": ca, "kubelet-certificate-authority": ca})
 	}
 	f[0].changes["/ca.crt"] = now
 	if got := f.Changes(Stored{}); len(got) != 1 || got[0].File != "/ca.crt" {
@@ -152,11 +153,11 @@ func TestAnUnloadedKubeletSettingCountsOnlyIfARestartWouldFail(t *testing.T) {
 		addAPIServer(&f, 1, nil)
 		i, config := f.add(condition.Kubelet, "cp-1"), kubeadm.Kubelet(34, kubeadm.Config{})
 		delete(config, c.removed)
-		i.set(KubeletConfig, "/config.yaml", "", config)
-		i.set(Flags, "", "--", map[string]string{c.flag: "1"})
+		i.set(drift.KubeletConfig, "/config.yaml", "", config)
+		i.set(drift.Flags, "", "--", map[string]string{c.flag: "1"})
 		i.byKubeadm, i.started, i.changes["/config.yaml"] = true, now.Add(-time.Hour), now
 		xs := f.Changes(Stored{})
-		if n := slices.IndexFunc(xs, func(x Change) bool { return x.Name == c.removed }); n >= 0 != c.want || c.want && !xs[n].Pending {
+		if n := slices.IndexFunc(xs, func(x drift.Drift) bool { return x.Setting == c.removed }); n >= 0 != c.want || c.want && !xs[n].IsPending {
 			t.Errorf("%+v: got %+v", c, xs)
 		}
 	}

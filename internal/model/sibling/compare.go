@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/provenance"
@@ -50,7 +51,7 @@ func Common(flag, value string, own ...string) string {
 
 // A Difference is a setting of an instance that does not have its good value. A value is empty if it is not set.
 type Difference struct {
-	Aspect Aspect
+	Aspect drift.Aspect
 	Name   string
 	// Value is the present value, and Good the one that is known to work.
 	Value, Good string
@@ -86,7 +87,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 		others := slices.DeleteFunc(slices.Clone(f), func(o *Instance) bool {
 			return o == i || o.Program != i.Program || o.settings[a] == nil || !healthy(o.Node)
 		})
-		if len(others) == 0 || a == NetworkConfig { // which has each node's own addresses
+		if len(others) == 0 || a == drift.NetworkConfig { // which has each node's own addresses
 			continue
 		}
 		compared = true
@@ -95,7 +96,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 		file := i.fileOf(a)
 		for _, name := range slices.Sorted(maps.Keys(names)) {
 			mine, theirs := i.settings[a][name], others[0].settings[a][name]
-			if !i.standsOut(a, name, others) || (a == Files || a == HostPaths) && (mine.value == "" || theirs.value == "") {
+			if !i.standsOut(a, name, others) || (a == drift.Files || a == drift.HostPaths) && (mine.value == "" || theirs.value == "") {
 				continue // a missing flag or mount is reported as that
 			}
 			d := Difference{Aspect: a, Name: name, Value: mine.value, Good: theirs.value, Source: baseline.Replica, File: cmp.Or(mine.file, file)}
@@ -111,15 +112,15 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 	return out, compared
 }
 
-func (i *Instance) standsOut(a Aspect, name string, others []*Instance) bool {
+func (i *Instance) standsOut(a drift.Aspect, name string, others []*Instance) bool {
 	flag := strings.TrimPrefix(name, "--")
-	perNode := slices.Contains(addressFlags, flag) || a == Files || a == KubeletConfig || a == UnitSettings || i.Program == condition.Kubelet
-	if a == Flags && slices.Contains(identityFlags, flag) || perNode && len(others) < 2 {
+	perNode := slices.Contains(addressFlags, flag) || a == drift.Files || a == drift.KubeletConfig || a == drift.UnitSettings || i.Program == condition.Kubelet
+	if a == drift.Flags && slices.Contains(identityFlags, flag) || perNode && len(others) < 2 {
 		return false // it takes two siblings to show that they have it in common
 	}
 	literal := func(x *Instance) string {
 		v := x.settings[a][name].value
-		if q, err := resource.ParseQuantity(v); a == Container && err == nil {
+		if q, err := resource.ParseQuantity(v); a == drift.Container && err == nil {
 			return q.String()
 		}
 		return v
@@ -157,7 +158,7 @@ func (i *Instance) LastChange() (file string, at time.Time) {
 func (i *Instance) compares(file string) bool {
 	for a, settings := range i.settings {
 		for _, s := range settings {
-			if s.file == file && a != Files {
+			if s.file == file && a != drift.Files {
 				return true
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 )
 
 // defaultEvictionHard applies if no hard threshold is set. Source: DefaultEvictionHard in pkg/kubelet/eviction/defaults_linux.go.
@@ -28,11 +29,11 @@ func (f Fleet) EvictionThresholds(node string, shortage condition.Kind, stored S
 		settings[name] = setting{value, ofKubeadm}
 	}
 	if i := f.Find(condition.Kubelet, node); i != nil {
-		if len(i.settings[KubeletConfig]) > 0 {
-			settings = maps.Clone(i.settings[KubeletConfig])
+		if len(i.settings[drift.KubeletConfig]) > 0 {
+			settings = maps.Clone(i.settings[drift.KubeletConfig])
 		}
 		for flag, field := range map[string]string{"--eviction-hard": "evictionHard", "--eviction-soft": "evictionSoft"} {
-			if given, ok := i.settings[Flags][flag]; ok { // it replaces the whole field
+			if given, ok := i.settings[drift.Flags][flag]; ok { // it replaces the whole field
 				maps.DeleteFunc(settings, func(name string, _ setting) bool { return strings.HasPrefix(name, field+".") })
 				for threshold := range strings.SplitSeq(given.value, ",") {
 					signal, value, _ := strings.Cut(threshold, "<")

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 )
 
 func TestEvictionThresholds(t *testing.T) {
 	var f Fleet
-	f.add(condition.Kubelet, "own").set(KubeletConfig, "/k.yaml", "", map[string]string{"evictionHard.memory.available": "9Gi", "evictionSoft.nodefs.available": "30%"})
-	f.add(condition.Kubelet, "flag").set(Flags, "", "--", map[string]string{"eviction-hard": "memory.available<1Gi"})
+	f.add(condition.Kubelet, "own").set(drift.KubeletConfig, "/k.yaml", "", map[string]string{"evictionHard.memory.available": "9Gi", "evictionSoft.nodefs.available": "30%"})
+	f.add(condition.Kubelet, "flag").set(drift.Flags, "", "--", map[string]string{"eviction-hard": "memory.available<1Gi"})
 	stored := Stored{Kubelet: map[string]string{"kind": "KubeletConfiguration"}}
 	for _, tt := range []struct {
 		node     string

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -18,8 +19,8 @@ import (
 
 // aspectNames are those of a stored record.
 var aspectNames = []string{
-	Flags: "flags", Container: "container", MountPaths: "mounts", HostPaths: "hostPaths", Probes: "probes", Files: "files", KubeletConfig: "configuration",
-	PodFields: "pod", UnitSettings: "unit", RuntimeConfig: "runtime configuration", NetworkConfig: "CNI configuration",
+	drift.Flags: "flags", drift.Container: "container", drift.MountPaths: "mounts", drift.HostPaths: "hostPaths", drift.Probes: "probes", drift.Files: "files", drift.KubeletConfig: "configuration",
+	drift.PodFields: "pod", drift.UnitSettings: "unit", drift.RuntimeConfig: "runtime configuration", drift.NetworkConfig: "CNI configuration",
 }
 
 // Parts returns the settings of all instances, for the record of a run.
@@ -32,17 +33,17 @@ func (f Fleet) Parts() (out []healthy.Part) {
 
 func (i *Instance) parts() (out []healthy.Part) {
 	for a, aspect := range aspectNames {
-		settings, known := i.settings[Aspect(a)]
-		file := i.fileOf(Aspect(a))
+		settings, known := i.settings[drift.Aspect(a)]
+		file := i.fileOf(drift.Aspect(a))
 		switch {
-		case !known, Aspect(a).loadsAtStart() && i.unloaded(i.modified[file]):
+		case !known, drift.Aspect(a).LoadsAtStart() && i.unloaded(i.modified[file]):
 			continue
-		case Aspect(a) == Flags && i.fromEnv:
+		case drift.Aspect(a) == drift.Flags && i.fromEnv:
 			aspect += " and variables" // which a manifest's flags cannot be compared with
 		}
 		p := healthy.Part{Kind: string(i.Program), Name: i.Node, Aspect: aspect, Values: map[string]string{}, Changed: i.changes[""].UTC()}
 		for name, s := range settings {
-			if q, err := resource.ParseQuantity(s.value); Aspect(a) == Container && err == nil {
+			if q, err := resource.ParseQuantity(s.value); drift.Aspect(a) == drift.Container && err == nil {
 				s.value = q.String()
 			}
 			if p.Values[name] = healthy.Value(name, s.value); i.modified[s.file].After(p.Changed) {
@@ -65,9 +66,6 @@ func (i *Instance) unloaded(changed time.Time) bool {
 	return !i.started.IsZero() && changed.Sub(i.started) > graph.StartSlack
 }
 
-// LastHealthy is the source of a difference from the record.
-const LastHealthy = "the last healthy run"
-
 // recall adds to an instance's differences those from the last healthy run, whose values have worked on this very node. It marks
 // the others as usual if that run had them too.
 func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
@@ -79,14 +77,14 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 	for n, d := range ds {
 		was := r.Setup.Find(string(i.Program), i.Node, aspectNames[d.Aspect])
 		same := was != nil && was.Conceal(d.Name, was.Values[d.Name]) == was.Conceal(d.Name, healthy.Value(d.Name, d.Value))
-		ds[n].usual = same && d.Aspect != Files && r.Vouches(was, d.Name) // a file may not have been loaded then
-		if same && d.Aspect != Files && !was.Changed.IsZero() && was.Changed.Before(d.Changed) {
+		ds[n].usual = same && d.Aspect != drift.Files && r.Vouches(was, d.Name) // a file may not have been loaded then
+		if same && d.Aspect != drift.Files && !was.Changed.IsZero() && was.Changed.Before(d.Changed) {
 			ds[n].Changed = was.Changed // the file's later edit was of another setting
 		}
 	}
 	upgraded := f.upgradedSinceRecord(i, s)
 	for _, c := range changes {
-		a := Aspect(slices.Index(aspectNames, c.Aspect))
+		a := drift.Aspect(slices.Index(aspectNames, c.Aspect))
 		switch {
 		case a < 0, c.Action != healthy.Altered, !i.mayGoBack(a, c.Setting, c.New, c.Old):
 			continue
@@ -95,20 +93,20 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 		}
 		d := Difference{
 			Aspect: a, Name: c.Setting, Value: i.settings[a][c.Setting].value, Good: c.Old, File: i.fileOf(a), Changed: c.At, Healthy: c.After,
-			Source: baseline.Record, GoodFrom: []string{LastHealthy}, ChangedTogether: true,
+			Source: baseline.Record, GoodFrom: []string{drift.LastHealthy}, ChangedTogether: true,
 		}
 		if s, set := i.settings[a][c.Setting]; set {
 			d.File = s.file
 		}
 		if healthy.IsDigest(d.Good) || healthy.IsRedacted(d.Good) {
-			d.Good = IsSet
+			d.Good = drift.IsSet
 		}
 		switch n := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name }); {
 		case n < 0:
 			ds = append(ds, d)
 		case ds[n].Good == d.Good:
 			ds[n].Healthy, ds[n].Assumed, ds[n].ChangedTogether = d.Healthy, false, true
-		case d.Good == IsSet:
+		case d.Good == drift.IsSet:
 			ds[n].Healthy, ds[n].ChangedTogether = d.Healthy, true
 		default:
 			ds[n] = d
@@ -118,13 +116,13 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 }
 
 // mayGoBack reports whether the earlier value of a setting on this node is still a good value for it.
-func (i *Instance) mayGoBack(a Aspect, name, value, old string) bool {
+func (i *Instance) mayGoBack(a drift.Aspect, name, value, old string) bool {
 	switch {
-	case a == Flags && slices.Contains(identityFlags, strings.TrimPrefix(name, "--")): // a recovery changes these, and their old values undo it
+	case a == drift.Flags && slices.Contains(identityFlags, strings.TrimPrefix(name, "--")): // a recovery changes these, and their old values undo it
 		return false
 	case i.hasAddress(value) && !i.hasAddress(old) && ipAddress().MatchString(old): // the node has a new one
 		return false
-	case (a == Files || a == HostPaths) && (old == "" || value == ""): // a missing file or mount is reported as that
+	case (a == drift.Files || a == drift.HostPaths) && (old == "" || value == ""): // a missing file or mount is reported as that
 		return false
 	}
 	return true
@@ -149,6 +147,6 @@ func (f Fleet) upgraded(i *Instance, r *healthy.Record) bool {
 			return false
 		}
 	}
-	was, is := r.Setup.Find(string(i.Program), i.Node, aspectNames[Container]), i.settings[Container][healthy.Image].value
+	was, is := r.Setup.Find(string(i.Program), i.Node, aspectNames[drift.Container]), i.settings[drift.Container][healthy.Image].value
 	return was != nil && is != "" && was.Values[healthy.Image] != healthy.Value(healthy.Image, is)
 }

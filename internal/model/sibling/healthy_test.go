@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
@@ -37,11 +38,11 @@ func TestChangesSinceTheLastHealthyRun(t *testing.T) {
 		addAPIServer(&then, 1, tt.then)
 		addAPIServer(&f, 1, tt.since)
 		if tt.image != "" {
-			f[0].settings[Container][healthy.Image] = setting{tt.image, manifestPath}
+			f[0].settings[drift.Container][healthy.Image] = setting{tt.image, manifestPath}
 		}
 		var got []string
 		for _, x := range f.Changes(Stored{Healthy: &healthy.Record{At: now.Add(-time.Hour), Setup: healthy.Setup{Parts: then.Parts()}}}) {
-			got = append(got, fmt.Sprintf("%s %s, was %s in %v", x.Edit, x.Name, x.Good, x.GoodFrom))
+			got = append(got, fmt.Sprintf("%s %s, was %s in %v", x.Edit, x.Setting, x.Good.Text, x.GoodFrom))
 		}
 		if got := strings.Join(got, "; "); got != tt.want {
 			t.Errorf("%s:\n got %s\nwant %s", tt.name, got, tt.want)
@@ -55,20 +56,20 @@ func TestAMountThatAFlagUsesIsNoChangeOfItsOwn(t *testing.T) {
 		"audit-log-path=/srv/new/audit.log":            "--audit-log-path",
 		"audit-log-path=/srv/newer/audit.log":          "--audit-log-path /srv/new",
 	} {
-		for _, source := range []string{LastHealthy, "a sibling"} {
+		for _, source := range []string{drift.LastHealthy, "a sibling"} {
 			var then, f Fleet
 			name, value, _ := strings.Cut(flag, "=")
 			addAPIServer(&then, 1, nil)
 			addAPIServer(&f, 1, func(flags map[string]string) { flags[name] = value })
-			f[0].settings[MountPaths]["/srv/new"] = setting{"mounted", manifestPath}
+			f[0].settings[drift.MountPaths]["/srv/new"] = setting{"mounted", manifestPath}
 			s := Stored{Healthy: &healthy.Record{At: now.Add(-time.Hour), Setup: healthy.Setup{Parts: then.Parts()}}}
-			if source != LastHealthy {
+			if source != drift.LastHealthy {
 				s = Stored{}
 				addAPIServer(&f, 2, nil)
 			}
 			var got []string
 			for _, x := range f.Changes(s) {
-				got = append(got, x.Name)
+				got = append(got, x.Setting)
 			}
 			if got := strings.Join(got, " "); got != want {
 				t.Errorf("%s, compared with %s: got %q, want %q", flag, source, got, want)
@@ -88,7 +89,7 @@ func TestASettingThatTheRecordHasIsAsOldAsTheRecordSays(t *testing.T) {
 	}
 	old := map[string]bool{}
 	for _, x := range f.Changes(Stored{Healthy: &healthy.Record{At: earlier.Add(time.Minute), Setup: healthy.Setup{Parts: parts}}}) {
-		old[x.Name] = x.Changed.Equal(earlier)
+		old[x.Setting] = x.At.Equal(earlier)
 	}
 	if want := map[string]bool{"--profiling": true, "--v": false}; !maps.Equal(old, want) {
 		t.Errorf("got %v, want %v", old, want)

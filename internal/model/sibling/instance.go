@@ -13,27 +13,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/topology"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/program"
-)
-
-// An Aspect is a group of settings that a source has either whole or not at all.
-type Aspect int
-
-// The aspects.
-const (
-	Flags Aspect = iota
-	Container
-	MountPaths
-	HostPaths
-	Probes
-	Files
-	KubeletConfig
-	PodFields
-	UnitSettings  // systemd's directives, and environment variables
-	RuntimeConfig // of containerd or CRI-O
-	NetworkConfig // of the CNI plugins
 )
 
 // A setting is a value, and the file on the node that has it. That is empty if it is known from the API only.
@@ -45,7 +28,7 @@ type Instance struct {
 	Node    string
 
 	own      []string // its names and addresses
-	settings map[Aspect]map[string]setting
+	settings map[drift.Aspect]map[string]setting
 	// changes holds when each file was edited, if that was after the node was set up. The key "" is its mirror pod.
 	changes map[string]time.Time
 	// modified holds the mtime of each of its files.
@@ -102,13 +85,13 @@ func (f Fleet) Find(p condition.Program, node string) *Instance {
 }
 
 func (f *Fleet) add(p condition.Program, node string) *Instance {
-	i := &Instance{Program: p, Node: node, own: []string{node}, settings: map[Aspect]map[string]setting{}, changes: map[string]time.Time{}, modified: map[string]time.Time{}, readBy: map[string]string{}}
+	i := &Instance{Program: p, Node: node, own: []string{node}, settings: map[drift.Aspect]map[string]setting{}, changes: map[string]time.Time{}, modified: map[string]time.Time{}, readBy: map[string]string{}}
 	*f = append(*f, i)
 	return i
 }
 
 // set replaces an aspect. Empty values are not set.
-func (i *Instance) set(a Aspect, file, prefix string, values map[string]string) {
+func (i *Instance) set(a drift.Aspect, file, prefix string, values map[string]string) {
 	i.settings[a] = map[string]setting{}
 	for name, v := range values {
 		if v != "" {
@@ -118,12 +101,12 @@ func (i *Instance) set(a Aspect, file, prefix string, values map[string]string) 
 }
 
 func (i *Instance) setContainer(file, image, cpu, memory string, mounts []string) {
-	i.set(Container, file, "", map[string]string{healthy.Image: image, "CPU limit": cpu, "memory limit": memory})
+	i.set(drift.Container, file, "", map[string]string{healthy.Image: image, "CPU limit": cpu, "memory limit": memory})
 	mounted := map[string]string{}
 	for _, path := range mounts {
 		mounted[i.anyNode(path)] = "mounted"
 	}
-	i.set(MountPaths, file, "", mounted)
+	i.set(drift.MountPaths, file, "", mounted)
 }
 
 // anyNode replaces a directory that is named after the node.
@@ -160,7 +143,7 @@ func rewritten(all []host.Manifest, m host.Manifest) bool {
 func (i *Instance) addPod(p entity.Listed) {
 	i.own = append(i.own, p.HostIP)
 	if len(p.Flags) > 0 && p.Image != "" {
-		i.set(Flags, "", "--", p.Flags)
+		i.set(drift.Flags, "", "--", p.Flags)
 		i.fromEnv = p.FlagsFromEnv
 		i.setContainer("", p.Image, p.CPULimit, p.MemLimit, p.MountPaths)
 	}
@@ -229,13 +212,13 @@ func (i *Instance) addHost(facts program.Facts) {
 		}
 	}
 	if len(contents) > 0 {
-		i.settings[Files] = contents
+		i.settings[drift.Files] = contents
 	}
 	for _, x := range named.Configs {
 		if x.Role == role {
 			uses(x.Path)
 			if x.Settings != nil {
-				i.set(KubeletConfig, x.Path, "", x.Settings)
+				i.set(drift.KubeletConfig, x.Path, "", x.Settings)
 				i.addBackups(named.BackupsOf(x.Path))
 			}
 		}
@@ -248,33 +231,28 @@ func (i *Instance) addHost(facts program.Facts) {
 
 // addManifest takes the settings of a static pod. An older capture has neither its CPU limit nor its probes.
 func (i *Instance) addManifest(m host.Manifest, complete bool) {
-	i.set(Flags, m.Path, "--", cluster.ParseFlags(m.Args))
+	i.set(drift.Flags, m.Path, "--", cluster.ParseFlags(m.Args))
 	i.fromEnv = false
-	cpu := i.settings[Container]["CPU limit"].value
+	cpu := i.settings[drift.Container]["CPU limit"].value
 	if complete {
 		cpu = m.CPULimit
-		i.set(Probes, m.Path, "", m.Probes)
+		i.set(drift.Probes, m.Path, "", m.Probes)
 	}
 	if m.Fields != nil {
-		i.set(PodFields, m.Path, "", m.Fields)
+		i.set(drift.PodFields, m.Path, "", m.Fields)
 	}
 	i.setContainer(m.Path, m.Image, cpu, m.MemoryLimit, m.MountPaths)
 	paths := map[string]string{}
 	for _, x := range m.Mounts {
 		paths[i.anyNode(x.Inside)] = x.Host
 	}
-	i.set(HostPaths, m.Path, "the hostPath of ", paths)
+	i.set(drift.HostPaths, m.Path, "the hostPath of ", paths)
 }
-
-const serverOf = "the server of --"
-
-// IsServer reports whether a difference is in the server of a kubeconfig, as HOST:PORT.
-func (d Difference) IsServer() bool { return d.Aspect == Files && strings.HasPrefix(d.Name, serverOf) }
 
 // describe adds what a file should have in common with its siblings' copies.
 func describe(x host.File, to map[string]setting) {
 	if x.Server != "" {
-		to[serverOf+x.Flag] = setting{x.Server, x.Path}
+		to[drift.ServerOf+x.Flag] = setting{x.Server, x.Path}
 	}
 	certs, _ := certificates.Read([]byte(x.Certs))
 	switch {

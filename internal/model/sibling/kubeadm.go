@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/healthy"
@@ -26,9 +27,6 @@ type Stored struct {
 	// Upgraded lists the nodes whose kubelet has another version than in that record.
 	Upgraded []string
 }
-
-// Kubeadm is the source of a difference from kubeadm's output.
-const Kubeadm = "kubeadm"
 
 // mostAltered is how many values can differ from kubeadm's before they show another way to set up a node, and not an edit.
 const mostAltered = 4
@@ -51,7 +49,7 @@ func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Di
 		if good == nil {
 			good = kubeadm.Kubelet(minor, s.Config)
 		}
-		out = i.differsFrom(KubeletConfig, "", good, ignored)
+		out = i.differsFrom(drift.KubeletConfig, "", good, ignored)
 	} else if pod, ok := kubeadm.Expected(string(i.Program), minor, s.Config, node); ok {
 		mounted := map[string]string{}
 		for path := range pod.Mounts {
@@ -59,9 +57,9 @@ func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Di
 				mounted[path] = "mounted"
 			}
 		}
-		out = slices.Concat(i.differsFrom(Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(Probes, "", pod.Probes, nil),
-			i.differsFrom(MountPaths, "", mounted, nil), i.differsFrom(HostPaths, "the hostPath of ", pod.Mounts, nil),
-			i.differsFrom(PodFields, "", pod.Fields, nil))
+		out = slices.Concat(i.differsFrom(drift.Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(drift.Probes, "", pod.Probes, nil),
+			i.differsFrom(drift.MountPaths, "", mounted, nil), i.differsFrom(drift.HostPaths, "the hostPath of ", pod.Mounts, nil),
+			i.differsFrom(drift.PodFields, "", pod.Fields, nil))
 	}
 	return out, true
 }
@@ -74,8 +72,8 @@ func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
 	out, _ := f.Overwritten(i.Program, i.Node, s)
 	altered := 0
 	for n, d := range out {
-		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == PodFields
-		if d.Good != "" && d.Aspect != Probes && d.Aspect != PodFields {
+		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == drift.PodFields
+		if d.Good != "" && d.Aspect != drift.Probes && d.Aspect != drift.PodFields {
 			altered++
 		}
 	}
@@ -90,7 +88,7 @@ func (f Fleet) unknowable(i *Instance, s Stored, n kubeadm.Node) []string {
 	// kubeadm sets the first three per node, and empties the others if the CA is external.
 	out := slices.Concat(identityFlags, []string{"containerRuntimeEndpoint", "resolvConf", "providerID"})
 	out = append(out, "apiVersion", "kind") // every configuration file needs them
-	flag := func(name string) string { return i.settings[Flags]["--"+name].value }
+	flag := func(name string) string { return i.settings[drift.Flags]["--"+name].value }
 	if flag("cluster-signing-cert-file")+flag("cluster-signing-key-file") == "" {
 		out = append(out, "cluster-signing-cert-file", "cluster-signing-key-file")
 	}
@@ -103,21 +101,21 @@ func (f Fleet) unknowable(i *Instance, s Stored, n kubeadm.Node) []string {
 	if f.Find(condition.Etcd, i.Node) == nil { // it is external
 		out = append(out, "etcd-servers", "etcd-cafile", "etcd-certfile", "etcd-keyfile")
 	}
-	if _, mounted := i.settings[MountPaths][flag("data-dir")]; mounted {
+	if _, mounted := i.settings[drift.MountPaths][flag("data-dir")]; mounted {
 		out = append(out, "data-dir")
 	}
 	return out
 }
 
 // differsFrom compares one aspect, if the instance's is known.
-func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, ignored []string) (out []Difference) {
+func (i *Instance) differsFrom(a drift.Aspect, prefix string, good map[string]string, ignored []string) (out []Difference) {
 	own, known := i.settings[a]
 	if !known {
 		return nil
 	}
 	names := slices.Collect(maps.Keys(good))
 	for name := range own {
-		if a == Flags || a == KubeletConfig || a == PodFields { // mounts depend on the host, and a missing one is reported as that
+		if a == drift.Flags || a == drift.KubeletConfig || a == drift.PodFields { // mounts depend on the host, and a missing one is reported as that
 			names = append(names, strings.TrimPrefix(name, prefix))
 		}
 	}
@@ -126,12 +124,12 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 		value, want := own[prefix+name].value, good[name]
 		switch {
 		case slices.Contains(ignored, name), !differ(Common(name, value), Common(name, want)):
-		case want == kubeadm.Any && value != "", a == HostPaths && value == "":
-		case a == KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
+		case want == kubeadm.Any && value != "", a == drift.HostPaths && value == "":
+		case a == drift.KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
 		default:
-			d := Difference{Aspect: a, Name: prefix + name, Value: value, Good: want, Source: baseline.Kubeadm, GoodFrom: []string{Kubeadm}, File: i.fileOf(a)}
+			d := Difference{Aspect: a, Name: prefix + name, Value: value, Good: want, Source: baseline.Kubeadm, GoodFrom: []string{drift.Kubeadm}, File: i.fileOf(a)}
 			if d.Changed = i.changes[d.File]; want == kubeadm.Any {
-				d.Good = IsSet
+				d.Good = drift.IsSet
 			}
 			out = append(out, d)
 		}
@@ -139,11 +137,8 @@ func (i *Instance) differsFrom(a Aspect, prefix string, good map[string]string, 
 	return out
 }
 
-// IsSet stands for a good value that is not known.
-const IsSet = "is set"
-
 // fileOf returns the file of an aspect. Of several, it is the one that was modified last.
-func (i *Instance) fileOf(a Aspect) (file string) {
+func (i *Instance) fileOf(a drift.Aspect) (file string) {
 	for _, s := range i.settings[a] {
 		if cmp.Or(i.modified[s.file].Compare(i.modified[file]), strings.Compare(s.file, file)) > 0 {
 			file = s.file
@@ -158,7 +153,7 @@ func (f Fleet) minor(i *Instance) int {
 		if x == nil {
 			continue
 		}
-		if n := kube.ImageMinor(x.settings[Container][healthy.Image].value); n > 0 && x.Program != condition.Etcd {
+		if n := kube.ImageMinor(x.settings[drift.Container][healthy.Image].value); n > 0 && x.Program != condition.Etcd {
 			return n
 		}
 	}
@@ -168,7 +163,7 @@ func (f Fleet) minor(i *Instance) int {
 // bindPort returns the API server's port as kubeadm was given it, which it also wrote into the scheduler's kubeconfig. It is 0 if unknown.
 func (f Fleet) bindPort(n kubeadm.Node) int {
 	if scheduler := f.Find(condition.Scheduler, n.Name); scheduler != nil {
-		if server, err := netip.ParseAddrPort(scheduler.settings[Files][serverOf+"kubeconfig"].value); err == nil && server.Addr().String() == n.Address {
+		if server, err := netip.ParseAddrPort(scheduler.settings[drift.Files][drift.ServerOf+"kubeconfig"].value); err == nil && server.Addr().String() == n.Address {
 			return int(server.Port())
 		}
 	}
@@ -179,7 +174,7 @@ func (f Fleet) bindPort(n kubeadm.Node) int {
 func (f Fleet) address(i *Instance) string {
 	uses := map[string]int{}
 	for _, x := range f {
-		for _, a := range []Aspect{Flags, Probes} {
+		for _, a := range []drift.Aspect{drift.Flags, drift.Probes} {
 			for _, s := range x.settings[a] {
 				for word := range strings.FieldsFuncSeq(s.value, func(r rune) bool { return strings.ContainsRune("/,=[]", r) }) {
 					host, _, _ := strings.Cut(word, ":")

@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 )
 
 func TestRequiredKubeletFieldsAreNoDifference(t *testing.T) {
 	var fleet Fleet
 	kubelet := fleet.add(condition.Kubelet, "cp-1")
 	kubelet.byKubeadm = true
-	kubelet.set(KubeletConfig, "/var/lib/kubelet/config.yaml", "", map[string]string{
+	kubelet.set(drift.KubeletConfig, "/var/lib/kubelet/config.yaml", "", map[string]string{
 		"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration", "maxPods": "7",
 	})
 	got, _ := fleet.Overwritten(condition.Kubelet, "cp-1", Stored{Kubelet: map[string]string{}})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -13,8 +14,8 @@ import (
 // restore it: containerd 1.x drops the defaults of a handler whose table is in the file, and then starts no pod.
 func addRuncType(ds []Difference) {
 	for n, d := range ds {
-		if d.Aspect == RuntimeConfig && strings.HasSuffix(d.Name, ".runtimes.runc.runtime_type") && d.Good == "" && d.Value != setup.RuncType {
-			ds[n].Good, ds[n].Source, ds[n].GoodFrom = setup.RuncType, baseline.UpstreamDefault, []string{Upstream}
+		if d.Aspect == drift.RuntimeConfig && strings.HasSuffix(d.Name, ".runtimes.runc.runtime_type") && d.Good == "" && d.Value != setup.RuncType {
+			ds[n].Good, ds[n].Source, ds[n].GoodFrom = setup.RuncType, baseline.UpstreamDefault, []string{drift.Upstream}
 		}
 	}
 }
@@ -23,14 +24,14 @@ func addRuncType(ds []Difference) {
 // A runtime's default is no good value either if the kubelet's driver is unknown.
 func (f Fleet) wouldSplitDrivers(i *Instance, d Difference) bool {
 	good := runtimeDriver(d.Name, d.Good)
-	if d.Aspect != RuntimeConfig || good == "" {
+	if d.Aspect != drift.RuntimeConfig || good == "" {
 		return false
 	}
 	kubelet := f.Find(condition.Kubelet, i.Node)
-	if kubelet == nil || kubelet.settings[KubeletConfig] == nil {
+	if kubelet == nil || kubelet.settings[drift.KubeletConfig] == nil {
 		return d.Source == baseline.UpstreamDefault
 	}
-	flag, field := kubelet.settings[Flags]["--cgroup-driver"], kubelet.settings[KubeletConfig]["cgroupDriver"]
+	flag, field := kubelet.settings[drift.Flags]["--cgroup-driver"], kubelet.settings[drift.KubeletConfig]["cgroupDriver"]
 	return good != cmp.Or(flag.value, field.value, setup.Cgroupfs)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 )
 
 func TestARuntimeGetsOnlyGoodValuesThatWork(t *testing.T) {
@@ -28,11 +29,11 @@ func TestARuntimeGetsOnlyGoodValuesThatWork(t *testing.T) {
 			Modified: map[string]time.Time{config: now},
 		}, now.Add(-time.Hour))
 		if tt.kubelet != "" {
-			f.add(condition.Kubelet, "cp-1").set(KubeletConfig, "/config.yaml", "", map[string]string{"cgroupDriver": tt.kubelet})
+			f.add(condition.Kubelet, "cp-1").set(drift.KubeletConfig, "/config.yaml", "", map[string]string{"cgroupDriver": tt.kubelet})
 		}
 		got, changes := notOffered, f.Changes(Stored{})
-		if i := slices.IndexFunc(changes, func(x Change) bool { return x.Name == tt.key }); i >= 0 {
-			got = changes[i].Good
+		if i := slices.IndexFunc(changes, func(x drift.Drift) bool { return x.Setting == tt.key }); i >= 0 {
+			got = changes[i].Good.Text
 		}
 		if got != tt.want {
 			t.Errorf("%+v: got %q", tt, got)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
@@ -21,7 +22,7 @@ var pauseTags = map[int]string{35: "3.10.1", 36: "3.10.2", 37: "3.10.2"}
 func (f Fleet) addSandboxImage(i *Instance, ds []Difference) {
 	for n, d := range ds {
 		isImage := slices.ContainsFunc(sandboxImageKeys, func(key string) bool { return strings.HasSuffix(d.Name, key) })
-		if d.Aspect != RuntimeConfig || !isImage || d.Source != baseline.UpstreamDefault || !d.Healthy.IsZero() {
+		if d.Aspect != drift.RuntimeConfig || !isImage || d.Source != baseline.UpstreamDefault || !d.Healthy.IsZero() {
 			continue
 		}
 		if image, source := f.pauseImage(i); image != "" && image != d.Value {
@@ -36,13 +37,13 @@ func (f Fleet) pauseImage(runtime *Instance) (image, source string) {
 	if kubelet == nil {
 		return "", ""
 	}
-	if image := kubelet.settings[Flags]["--pod-infra-container-image"].value; image != "" {
+	if image := kubelet.settings[drift.Flags]["--pod-infra-container-image"].value; image != "" {
 		return image, "the kubelet's --pod-infra-container-image"
 	}
 	if api == nil || !(api.byKubeadm || kubelet.byKubeadm) {
 		return "", ""
 	}
-	repository, _, isUsual := strings.Cut(api.settings[Container][healthy.Image].value, "/kube-apiserver:")
+	repository, _, isUsual := strings.Cut(api.settings[drift.Container][healthy.Image].value, "/kube-apiserver:")
 	if tag := pauseTags[f.minor(api)]; isUsual && tag != "" {
 		return repository + "/pause:" + tag, "kubeadm's image list"
 	}

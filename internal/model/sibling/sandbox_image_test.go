@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/healthy"
 )
@@ -18,10 +19,10 @@ func TestTheSandboxImageGoesBackToTheOneOfTheNode(t *testing.T) {
 	} {
 		var f Fleet
 		runtime, kubelet, api := f.add(condition.Runtime, "a"), f.add(condition.Kubelet, "a"), f.add(condition.APIServer, "a")
-		kubelet.settings[Flags] = map[string]setting{"--pod-infra-container-image": {value: tt.flag}}
-		api.settings[Container] = map[string]setting{healthy.Image: {value: "example.com/k8s/kube-apiserver:" + tt.apiServer}}
+		kubelet.settings[drift.Flags] = map[string]setting{"--pod-infra-container-image": {value: tt.flag}}
+		api.settings[drift.Container] = map[string]setting{healthy.Image: {value: "example.com/k8s/kube-apiserver:" + tt.apiServer}}
 		api.byKubeadm = true
-		ds := []Difference{{Aspect: RuntimeConfig, Name: tt.key, Value: "other", Source: baseline.UpstreamDefault}}
+		ds := []Difference{{Aspect: drift.RuntimeConfig, Name: tt.key, Value: "other", Source: baseline.UpstreamDefault}}
 		if f.addSandboxImage(runtime, ds); ds[0].Good != tt.want {
 			t.Errorf("%+v: got %q", tt, ds[0].Good)
 		}

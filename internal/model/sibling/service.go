@@ -7,37 +7,12 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/drift"
 	"github.com/ktriage/ktriage/internal/drift/baseline"
 	"github.com/ktriage/ktriage/internal/model/entity"
 	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
-
-// The sources of a service's good values, where no sibling or healthy run has any.
-const (
-	UnitFile = "its unit file"
-	Upstream = "default"
-)
-
-// IsOfService reports whether the aspect is read from a systemd unit or from a container runtime's files.
-func (a Aspect) IsOfService() bool { return a.Table() != nil }
-
-// Table returns what is known about the settings of such an aspect, or nil.
-func (a Aspect) Table() []setup.ServiceSetting {
-	switch a {
-	case UnitSettings:
-		return setup.Directives
-	case RuntimeConfig:
-		return setup.RuntimeSettings
-	case NetworkConfig:
-		return setup.NetworkSettings
-	}
-	return nil
-}
-
-func (a Aspect) loadsAtStart() bool {
-	return a == KubeletConfig || a == UnitSettings || a == RuntimeConfig
-}
 
 func hasSetup(n *entity.Host, r host.Role) bool {
 	named, _ := host.Named.One(n.View)
@@ -53,8 +28,8 @@ func (i *Instance) addService(s host.ProgramSetup, installed time.Time) {
 			i.changes[file] = at
 		}
 	}
-	for a, assignments := range map[Aspect][]host.Assignment{UnitSettings: s.Directives, RuntimeConfig: s.Config, NetworkConfig: s.Network} {
-		if assignments == nil && a != UnitSettings {
+	for a, assignments := range map[drift.Aspect][]host.Assignment{drift.UnitSettings: s.Directives, drift.RuntimeConfig: s.Config, drift.NetworkConfig: s.Network} {
+		if assignments == nil && a != drift.UnitSettings {
 			continue
 		}
 		i.settings[a] = map[string]setting{}
@@ -70,13 +45,13 @@ func (i *Instance) addFlags(x program.Program) {
 	if flags == nil {
 		return
 	}
-	i.settings[Flags] = map[string]setting{}
+	i.settings[drift.Flags] = map[string]setting{}
 	for name, f := range flags {
 		if f.Source != program.InUnit { // a distribution's configuration cannot be edited flag by flag
 			f.File = ""
 		}
 		if f.Value != "" || (f.File != "" && !x.Runs()) {
-			i.settings[Flags][name] = setting{f.Value, f.File}
+			i.settings[drift.Flags][name] = setting{f.Value, f.File}
 		}
 	}
 }
@@ -96,21 +71,21 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 	if i.unit == "" {
 		return nil
 	}
-	for _, a := range []Aspect{Flags, UnitSettings, RuntimeConfig, NetworkConfig} {
+	for _, a := range []drift.Aspect{drift.Flags, drift.UnitSettings, drift.RuntimeConfig, drift.NetworkConfig} {
 		for _, name := range slices.Sorted(maps.Keys(i.settings[a])) {
 			s := i.settings[a][name]
-			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Source: baseline.UnitDefault, GoodFrom: []string{UnitFile}, Assumed: true}
+			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Source: baseline.UnitDefault, GoodFrom: []string{drift.UnitFile}, Assumed: true}
 			if d.Changed.IsZero() || s.file == "" || slices.ContainsFunc(known, func(x Difference) bool { return x.Name == name }) {
 				continue
 			}
 			entry, listed := setup.LookupService(a.Table(), name)
 			switch isOverride := s.file != i.fragment && !slices.Contains(kubeadmFiles, path.Base(s.file)); {
-			case a == UnitSettings && isOverride:
-			case a == Flags && isOverride && i.byKubeadm && kubeadmFlags[name] != s.value: // elsewhere such a file has all of the flags
+			case a == drift.UnitSettings && isOverride:
+			case a == drift.Flags && isOverride && i.byKubeadm && kubeadmFlags[name] != s.value: // elsewhere such a file has all of the flags
 			case listed && (s.value == entry.Default || slices.Contains(entry.Usual, s.value)):
 				continue
-			case listed, a == RuntimeConfig, a == Flags:
-				d.Good, d.Source, d.GoodFrom, d.Unproven = entry.Default, baseline.UpstreamDefault, []string{Upstream}, true
+			case listed, a == drift.RuntimeConfig, a == drift.Flags:
+				d.Good, d.Source, d.GoodFrom, d.Unproven = entry.Default, baseline.UpstreamDefault, []string{drift.Upstream}, true
 			default:
 				continue
 			}
@@ -122,7 +97,7 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 
 // awaitsRestart reports whether a setting of a unit or a runtime was edited after its process had started.
 func (i *Instance) awaitsRestart(d Difference) bool {
-	return d.Aspect != KubeletConfig && d.Aspect.loadsAtStart() && i.unloaded(d.Changed)
+	return d.Aspect != drift.KubeletConfig && d.Aspect.LoadsAtStart() && i.unloaded(d.Changed)
 }
 
 // StartedSince reports whether the running process started at that time or later. /proc gives its start to within a second.

@@ -49,7 +49,7 @@ func TestChangesOfAService(t *testing.T) {
 	} {
 		var got []string
 		for _, x := range tt.fleet.Changes(Stored{Healthy: tt.record}) {
-			got = append(got, fmt.Sprintf("%s %s (%s: %s) in %s", x.Edit, x.Name, strings.Join(x.GoodFrom, ","), x.Good, x.File))
+			got = append(got, fmt.Sprintf("%s %s (%s: %s) in %s", x.Edit, x.Setting, strings.Join(x.GoodFrom, ","), x.Good.Text, x.File))
 		}
 		if s := strings.Join(got, "; "); s != tt.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, s, tt.want)
@@ -67,7 +67,7 @@ func TestARestartDoesNotMakeAnOldDropInNew(t *testing.T) {
 		Unit: "kubelet.service", Directives: []host.Assignment{{Name: "ProtectSystem", Value: "strict", File: dropIn}},
 		Modified: map[string]time.Time{dropIn: edit},
 	}, edit.Add(-time.Hour))
-	if x := f.Changes(Stored{})[0]; x.Name != "ProtectSystem" || !x.Changed.Equal(edit) || !x.Assumed {
+	if x := f.Changes(Stored{})[0]; x.Setting != "ProtectSystem" || !x.At.Equal(edit) || !x.Assumed {
 		t.Errorf("got %+v, want it dated by its file, and not certain", x)
 	}
 }

@@ -1,4 +1,4 @@
-package annotate
+package advise
 
 import (
 	"regexp"
@@ -13,15 +13,23 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// keepInstalledNetwork replaces the repair of a node's CNI configuration if the cluster still has that plugin. The file is
+// offerInstalledNetwork replaces the repair of a node's CNI configuration if the cluster still has that plugin. The file is
 // then no leftover, and with the next one, new pods would reach no other node and obey no NetworkPolicy.
-func keepInstalledNetwork(f *checks.Finding, daemonSets addon.Directory) {
+func (r Run) offerInstalledNetwork(f checks.Finding, o offer) offer {
+	if len(f.Values(addon.NetworkAgent)) == 0 {
+		return o
+	}
+	daemonSets, _ := addon.DaemonSets.One(r.Snapshot) // without them, the step's own condition warns
+	return o.withInstalledNetwork(f, daemonSets)
+}
+
+func (o offer) withInstalledNetwork(f checks.Finding, daemonSets addon.Directory) offer {
 	agent := daemonSets.Containing(f.Values(addon.NetworkAgent))
 	namespace, name, _ := strings.Cut(agent, "/")
 	if !command.Usable(namespace) || !command.Usable(name) {
-		return
+		return o
 	}
-	setRemedies(f, []checks.Remedy{
+	return only([]checks.Remedy{
 		{
 			Title:   "see why DaemonSet " + agent + " has no working pod on that node",
 			Command: "kubectl -n " + command.Quote(namespace) + " describe daemonset " + command.Quote(name),
@@ -43,22 +51,28 @@ var tokenWriters = []struct {
 	{[]string{"multus", "multus-ds"}, lazyregexp.New(`Multus.* pod: Unauthorized`)},
 }
 
-// restartNetworkAgent gives a finding the repair for a network plugin's expired token. Its DaemonSet writes a new one when it starts.
-func restartNetworkAgent(f *checks.Finding, daemonSets addon.Directory) {
-	if !f.Status.Bad() {
-		return
+// offerNewNetworkToken repairs a network plugin's expired token. Its DaemonSet writes a new one when it starts.
+func (r Run) offerNewNetworkToken(f checks.Finding, o offer) offer {
+	if !f.Status.Bad() || len(f.Quotes) == 0 {
+		return o
 	}
+	daemonSets, _ := addon.DaemonSets.One(r.Snapshot)
+	return o.withNewNetworkToken(f, daemonSets)
+}
+
+func (o offer) withNewNetworkToken(f checks.Finding, daemonSets addon.Directory) offer {
 	for _, writer := range tokenWriters {
 		hasError := slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return writer.refusal().MatchString(q.Text) })
 		namespace, name, isInstalled := strings.Cut(daemonSets.Named(writer.names), "/")
 		if !hasError || !isInstalled {
 			continue
 		}
-		setRemedies(f, []checks.Remedy{{
+		return only([]checks.Remedy{{
 			Title:  "restart DaemonSet " + namespace + "/" + name + ", which writes a new token for the network plugin",
 			Action: &edit.Rollout{Resource: "daemonset", Namespace: namespace, Name: name},
 			Risk:   checks.Disruptive,
 			Cost:   effect.Cost{Restarts: "the network agent of each node in turn", Undo: effect.Needless},
 		}})
 	}
+	return o
 }

@@ -1,4 +1,4 @@
-package repair
+package advise
 
 import (
 	"github.com/ktriage/ktriage/checks"
@@ -6,20 +6,27 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// EndUnfinishedEdit gives the finding about an unfinished edit of an object the two ways to end it.
-func EndUnfinishedEdit(v *checks.Verdict, id string) {
+// An UnfinishedEdit is attached to the finding about an edit of an object that ktriage fix did not finish.
+type UnfinishedEdit struct{ ID string }
+
+// offerEndOfEdit offers the two ways to end an unfinished edit.
+func (Run) offerEndOfEdit(f checks.Finding, o offer) offer {
+	unfinished, found := checks.Attachment[UnfinishedEdit](f)
+	if !found {
+		return o
+	}
 	restore := checks.Remedy{
 		Title:  "restore the changed fields and end the edit",
-		Action: &edit.Undo{ID: id},
+		Action: &edit.Undo{ID: unfinished.ID},
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Undo: "make the edit again"},
 	}
 	keep := checks.Remedy{
 		Title:  "end the edit and leave the object as it is",
 		If:     "the edit works as intended",
-		Action: &edit.Undo{ID: id, Keep: true},
+		Action: &edit.Undo{ID: unfinished.ID, Keep: true},
 		Risk:   checks.Safe,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
 	}
-	v.OnlyRemedy(restore, keep)
+	return only([]checks.Remedy{restore, keep})
 }

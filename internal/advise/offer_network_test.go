@@ -1,4 +1,4 @@
-package annotate
+package advise
 
 import (
 	"strings"
@@ -15,8 +15,8 @@ func TestTheConfigurationOfAnInstalledPluginIsNoLeftover(t *testing.T) {
 	} {
 		var v checks.Verdict
 		f := (*checks.Finding)(v.With(addon.NetworkAgent, "calico", "canal").OnlyRemedy(checks.Remedy{Title: "move the file aside"}))
-		keepInstalledNetwork(f, addon.Directory{"kube-system/kube-proxy", daemonSet})
-		if got := f.Remedies[len(f.Remedies)-1].Title; !strings.HasPrefix(got, want) {
+		own := offer{own: f.Remedies}.withInstalledNetwork(*f, addon.Directory{"kube-system/kube-proxy", daemonSet}).own
+		if got := own[len(own)-1].Title; !strings.HasPrefix(got, want) {
 			t.Errorf("with DaemonSet %s: got %q, want %q", daemonSet, got, want)
 		}
 	}
@@ -32,10 +32,10 @@ func TestAnExpiredTokenRestartsItsNetworkAgent(t *testing.T) {
 	} {
 		f := checks.Finding{Status: checks.Critical}
 		f.Quotes = []checks.Quote{{Text: tt.message}}
-		restartNetworkAgent(&f, addon.Directory{"kube-system/kube-proxy", tt.daemonSet})
+		own := offer{}.withNewNetworkToken(f, addon.Directory{"kube-system/kube-proxy", tt.daemonSet}).own
 		got := ""
-		if len(f.Remedies) > 0 {
-			got = strings.Join(f.Remedies[0].Action.Args(), " ")
+		if len(own) > 0 {
+			got = strings.Join(own[0].Action.Args(), " ")
 		}
 		if got != tt.want {
 			t.Errorf("%q with DaemonSet %s: got %q, want %q", tt.message, tt.daemonSet, got, tt.want)
