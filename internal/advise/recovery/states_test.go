@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/restore"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -39,7 +40,7 @@ func TestEveryStartingState(t *testing.T) {
 			facts := remediate.MemberReplace.Facts(remediate.Options{}, now)
 			snap := collectors.Collect(t.Context(), viewpoint{w, local}, now, 0, collectors.Options{}, facts...).Snapshot
 			for _, members := range [][]string{nil, {name(local)}} {
-				o := remediate.Options{Members: members, File: "/backup.db", SettleLimit: remediate.DefaultSettleLimit}
+				o := remediate.Options{Members: members, File: "/backup.db", SettleLimit: edit.DefaultSettleLimit}
 				p, err := remediate.MemberReplace.Make(snap, o, "test")
 				if err != nil {
 					w.checkRefusal(t, local, err)
