@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/distro"
+	"github.com/ktriage/ktriage/internal/live/kubeapi"
 )
 
 // Membership says whether this machine is a node of the selected cluster.
@@ -31,7 +32,7 @@ const (
 // node whose file system is at root. It sends no request, so it works during an
 // outage. The name is the one in the kubelet's certificate, if that is readable.
 func LocalNode(root string, config *rest.Config) (m Membership, name string) {
-	trusted := TrustedCAs(config)
+	trusted := kubeapi.TrustedCAs(config)
 	for _, p := range distro.All {
 		if p.Node.CA == "" {
 			continue
@@ -62,7 +63,7 @@ func (k *Kubeconfig) localAPIServer(c machine.Config) (m Membership, name string
 	if err != nil {
 		return Unproven, ""
 	}
-	trusted := TrustedCAs(config)
+	trusted := kubeapi.TrustedCAs(config)
 	clientCAs, _ := cert.CertsFromFile(filepath.Join(c.Root, flags["client-ca-file"])) // without one, nothing matches
 	serving, _ := cert.CertsFromFile(filepath.Join(c.Root, flags["tls-cert-file"]))
 	switch compared := len(trusted) > 0 && len(clientCAs)+len(serving) > 0; {
@@ -80,15 +81,6 @@ func isSignedBy(cas []*x509.Certificate, file string) bool {
 	return err == nil && slices.ContainsFunc(cas, func(ca *x509.Certificate) bool { return chain[0].CheckSignatureFrom(ca) == nil })
 }
 
-// TrustedCAs returns the CA certificates of a connection.
-func TrustedCAs(config *rest.Config) []*x509.Certificate {
-	trusted, err := cert.ParseCertsPEM(config.CAData)
-	if err != nil {
-		trusted, _ = cert.CertsFromFile(config.CAFile) // without one, nothing matches
-	}
-	return trusted
-}
-
 // trustedCAs returns none if the kubeconfig cannot be read again.
 func (k *Kubeconfig) trustedCAs() []*x509.Certificate {
 	if !k.Rereadable() {
@@ -98,7 +90,7 @@ func (k *Kubeconfig) trustedCAs() []*x509.Certificate {
 	if err != nil {
 		return nil
 	}
-	return TrustedCAs(config)
+	return kubeapi.TrustedCAs(config)
 }
 
 func kubeletName(file string) string {

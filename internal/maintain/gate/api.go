@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/live/kubeapi"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/remediate/live"
 )
 
@@ -86,7 +86,7 @@ func (a *API) Trusted() clusterid.Identity {
 	if a == nil {
 		return clusterid.Identity{}
 	}
-	return identityOf(run.TrustedCAs(a.conf))
+	return identityOf(kubeapi.TrustedCAs(a.conf))
 }
 
 // Identify returns all that the kubeconfig and the API server say about the cluster.
