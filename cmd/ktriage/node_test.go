@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
+	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
 // node serves a node with an API server and a scheduler in each directory that it is given.

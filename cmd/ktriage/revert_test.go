@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
+	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
 // standIns lead ssh and sudo to the node in $WORK/cp-1.

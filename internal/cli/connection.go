@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/config"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
 )
 
 // The flags that suggested commands inherit. None holds a credential: --token is left out on purpose.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
-	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
@@ -137,7 +137,7 @@ critical, unknown, warning, ok.`,
 			nf.SSH.Deep, a.Forgetful = d.Deep, !remember
 			d.Source, d.Node = f.options(), nf.options()
 			d.Checks, d.Named, d.Quick = chosen, sel.only, out.format == "text"
-			if dir, err := maintain.ObjectJournal(a.Env, ""); err == nil {
+			if dir, err := fix.ObjectJournal(a.Env, ""); err == nil {
 				d.Journal = dir
 			}
 			d.Passes = func(o run.Outcome) bool { return doctorExit(o, bar) == nil }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
@@ -69,7 +69,7 @@ refused, 64 usage error.`,
 				case record != "":
 					return usererr.Usagef("--load cannot be recorded")
 				}
-				result, err := maintain.LoadTest(cmd.Context(), a.Env, f.options(), state, l, series)
+				result, err := fix.LoadTest(cmd.Context(), a.Env, f.options(), state, l, series)
 				return a.finishLoadTest(cmd.Context(), &out, result, err)
 			}
 			if cmd.Flags().Changed("load-for") {
@@ -99,7 +99,7 @@ refused, 64 usage error.`,
 }
 
 // finishLoadTest prints what a load measured, even if it failed, and picks the exit code.
-func (a *app) finishLoadTest(ctx context.Context, out *form, result *maintain.LoadResult, err error) error {
+func (a *app) finishLoadTest(ctx context.Context, out *form, result *fix.LoadResult, err error) error {
 	if result == nil {
 		return err
 	}

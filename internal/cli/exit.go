@@ -8,10 +8,10 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
 )
 
 // The exit codes. They are the same for every output format.

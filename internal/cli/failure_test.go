@@ -21,9 +21,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/session"
 )
 
 // A stoppingWriter ends watch and serve once they have reported their first run.
@@ -180,7 +180,7 @@ func writeFreshPlan(t *testing.T, dir string) {
 	plan.Created, plan.Digest = time.Now().UTC(), ""
 	unsealed, _ := json.Marshal(&plan) // the next call reports an error
 	plan.Digest = fmt.Sprintf("%x", sha256.Sum256(unsealed))
-	if err := maintain.SavePlan(filepath.Join(dir, "plan.json"), &plan); err != nil {
+	if err := session.SavePlan(filepath.Join(dir, "plan.json"), &plan); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -12,15 +12,15 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/exercise"
-	"github.com/ktriage/ktriage/internal/maintain/gate"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/exercise"
+	"github.com/ktriage/ktriage/remediate/gate"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/session"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // editFlags are the flags of plan, apply, fix and their subcommands, apart from those of the action.
@@ -44,7 +44,7 @@ func (a *app) fixer(cmd *cobra.Command, f *editFlags) *fix.Fixer {
 // sharedGate returns the gate of this run, which the steps of its plans inherit.
 func (a *app) sharedGate() *gate.Gate {
 	if a.gate == nil {
-		who := maintain.Identity(a.Version)
+		who := session.Identity(a.Version)
 		a.gate = &gate.Gate{Agent: "ktriage/" + a.Version, Holder: fmt.Sprintf("%s@%s pid %d", who.User, who.Host, who.PID), Note: a.Note}
 	}
 	return a.gate

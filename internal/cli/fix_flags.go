@@ -8,7 +8,6 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -124,7 +123,7 @@ func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
 		RecallOnly: true,
 		Passes:     func(run.Outcome) bool { return true },
 	}
-	if dir, err := maintain.ObjectJournal(a.Env, f.StateDirectory); err == nil {
+	if dir, err := fix.ObjectJournal(a.Env, f.StateDirectory); err == nil {
 		d.Journal = dir
 	}
 	return d, nil

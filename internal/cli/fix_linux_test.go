@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
+	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
 // TestFixOnATerminal declines a plan, and then accepts it.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain/fixloop"
+	"github.com/ktriage/ktriage/internal/fix/dialogue"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
@@ -80,7 +80,7 @@ func selectForPlans(ctx context.Context, x *fix.Fixer, f *fixFlags) (clusterid.I
 	return x.Wanted, err
 }
 
-func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*fixloop.Loop, error) {
+func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 	if !x.Source.Kube.Rereadable() {
 		return nil, usererr.Usagef("a plan reads the kubeconfig for each step, so it must be a file and not a pipe")
 	}
@@ -88,7 +88,7 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*fixloop.Loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &fixloop.Loop{
+	return &dialogue.Loop{
 		Console:     &a.Console,
 		Connection:  a.Connection,
 		Screen:      a.screen,

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 )
 
 func (a *app) fixUndo() *cobra.Command {

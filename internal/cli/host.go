@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/maintain"
+	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -61,7 +61,7 @@ error.`,
 			if err := out.check(); err != nil {
 				return err
 			}
-			doc, err := maintain.FsyncTest(cmd.Context(), a.Env, args, lasts)
+			doc, err := fix.FsyncTest(cmd.Context(), a.Env, args, lasts)
 			if doc == nil {
 				return err
 			}

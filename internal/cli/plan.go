@@ -10,10 +10,10 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/session"
 )
 
 func (a *app) plan() *cobra.Command {
@@ -69,7 +69,7 @@ func writePlan(ctx context.Context, x *fix.Fixer, recipe *edit.Recipe, out strin
 	}
 	defer s.Close()
 	if out == "-" {
-		b, err := maintain.PlanJSON(p)
+		b, err := session.PlanJSON(p)
 		if err == nil {
 			_, err = x.Stdout.Write(b)
 		}
@@ -78,7 +78,7 @@ func writePlan(ctx context.Context, x *fix.Fixer, recipe *edit.Recipe, out strin
 	if err := x.ShowPlan(p); err != nil || out == "" || x.DryRun {
 		return err
 	}
-	if err := maintain.SavePlan(out, p); err != nil {
+	if err := session.SavePlan(out, p); err != nil {
 		return fmt.Errorf("write plan: %w", err)
 	}
 	x.Note("wrote %s; apply it with: %s", out, x.Connection.Command("ktriage apply "+command.Quote(out)))

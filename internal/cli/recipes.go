@@ -12,10 +12,10 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
-	"github.com/ktriage/ktriage/internal/maintain"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/session"
 )
 
 // recipeExamples has some flags for the example in each recipe's help.
@@ -123,7 +123,7 @@ func staysHere(flag *pflag.Flag) bool {
 // names the command that takes it.
 func (a *app) offeringExec(cmd *cobra.Command, f *editFlags, run func(*fix.Fixer) error) error {
 	err := run(a.fixer(cmd, f))
-	needsExec, found := errors.AsType[*maintain.NeedsExec](err)
+	needsExec, found := errors.AsType[*session.NeedsExec](err)
 	if !found {
 		return err
 	}

@@ -10,11 +10,11 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain/admincert"
-	"github.com/ktriage/ktriage/internal/maintain/kubeletcert"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/admincert"
+	"github.com/ktriage/ktriage/remediate/kubeletcert"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 const kubeadmPKI = "/etc/kubernetes/pki"

@@ -12,14 +12,13 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/gate"
-	"github.com/ktriage/ktriage/internal/maintain/objectedit"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/gate"
+	"github.com/ktriage/ktriage/remediate/objectedit"
 )
 
 // Each action calls one of the select methods of this file before it changes anything. They refuse another cluster than
@@ -30,7 +29,7 @@ const HolderFlag = "ssh-holder"
 
 // openCluster connects for a change of API objects.
 func (x *Fixer) openCluster(ctx context.Context) (c *objectedit.Cluster, namespace string, _ error) {
-	c, namespace, err := maintain.OpenCluster(ctx, x.Env, &x.Source.Kube, x.StateDirectory)
+	c, namespace, err := OpenCluster(ctx, x.Env, &x.Source.Kube, x.StateDirectory)
 	if err != nil {
 		return nil, "", err
 	}

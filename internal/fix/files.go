@@ -9,13 +9,12 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/fileedit"
-	"github.com/ktriage/ktriage/internal/maintain/ipam"
-	"github.com/ktriage/ktriage/internal/maintain/nodeunit"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/fileedit"
+	"github.com/ktriage/ktriage/remediate/ipam"
+	"github.com/ktriage/ktriage/remediate/nodeunit"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // editOnNodes makes an edit on this node, or on each host of --ssh.
@@ -61,7 +60,7 @@ func (x *Fixer) actionOnNode(file *edit.File) (txn.Action, error) {
 }
 
 func (x *Fixer) performOnNode(ctx context.Context, action txn.Action) error {
-	err := x.runner(maintain.FileJournal("")).Perform(ctx, action)
+	err := x.runner(FileJournal("")).Perform(ctx, action)
 	if errors.Is(err, txn.ErrNoChange) {
 		x.reportVerified()
 	}
@@ -70,7 +69,7 @@ func (x *Fixer) performOnNode(ctx context.Context, action txn.Action) error {
 
 func (x *Fixer) editFile(ctx context.Context, file *edit.File) error {
 	x.AllowSingleMember = x.AllowSingleMember || file.SingleMember
-	node, r := x.editedNode(), x.runner(maintain.FileJournal(x.Source.HostRoot))
+	node, r := x.editedNode(), x.runner(FileJournal(x.Source.HostRoot))
 	// Before the plan, which finds nothing to change once a killed edit has written the file.
 	if err := r.Admit(&journal.Entry{Target: node.Target(file)}); err != nil {
 		return err

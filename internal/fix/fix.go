@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain/exercise"
-	"github.com/ktriage/ktriage/internal/maintain/gate"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/remediate/exercise"
+	"github.com/ktriage/ktriage/remediate/gate"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // Options are what an operator sets for a run, apart from the change itself.

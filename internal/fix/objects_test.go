@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // answering is a plan that was confirmed, and gives one answer to any other question.

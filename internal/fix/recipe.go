@@ -12,13 +12,13 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/session"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 func (x *Fixer) runRecipe(ctx context.Context, request *edit.Recipe) error {
@@ -57,7 +57,7 @@ func (x *Fixer) runRecipeHere(ctx context.Context, request *edit.Recipe) error {
 		return txn.ErrNoChange
 	case len(p.Steps) == 0 || x.DryRun:
 		return nil
-	case x.Yes && p.Options.MaxStall == 0 && maintain.TouchesLeader(p):
+	case x.Yes && p.Options.MaxStall == 0 && session.TouchesLeader(p):
 		return usererr.Hint(usererr.Usagef("--yes with a plan that touches the leader (%s) requires --max-stall", p.State.Leader),
 			"such as --max-stall 10s, the default leader election renew deadline")
 	case !x.Yes && !x.operator().Confirm(ctx):
@@ -82,8 +82,8 @@ func (x *Fixer) selectForRecipe(ctx context.Context, id edit.RecipeID) error {
 	return err
 }
 
-func (x *Fixer) openSession(ctx context.Context) (*maintain.Session, error) {
-	s, err := maintain.NewSession(ctx, x.Env, x.Source, x.StateDirectory)
+func (x *Fixer) openSession(ctx context.Context) (*session.Session, error) {
+	s, err := NewSession(ctx, x.Env, x.Source, x.StateDirectory)
 	if err != nil {
 		return nil, SourceError{err}
 	}
@@ -103,8 +103,8 @@ func findRecipe(request *edit.Recipe) (*remediate.Recipe, error) {
 }
 
 // PlanRecipe makes a recipe's plan, and returns the session for the caller to close.
-// The error is a [maintain.NeedsExec] if the recipe would work through etcd's pods.
-func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*maintain.Session, *remediate.Plan, error) {
+// The error is a [session.NeedsExec] if the recipe would work through etcd's pods.
+func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.Session, *remediate.Plan, error) {
 	r, err := findRecipe(request)
 	if err != nil {
 		return nil, nil, err
@@ -123,14 +123,14 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*maintain
 		return s, p, nil
 	}
 	s.Close()
-	if needsExec, ok := errors.AsType[*maintain.NeedsExec](err); ok && namesFile { // through exec, the snapshot would stay on the node
+	if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok && namesFile { // through exec, the snapshot would stay on the node
 		err = needsExec.Cause
 	}
 	return nil, nil, WithHint(err)
 }
 
 // HintAtExec returns the error of a recipe that needs another route, with the command that takes it.
-func HintAtExec(needsExec *maintain.NeedsExec, line string) error {
+func HintAtExec(needsExec *session.NeedsExec, line string) error {
 	return usererr.Hint(errors.New(needsExec.Error()), "this runs etcdctl in etcd's pods instead, and needs no certificate:\n  "+line)
 }
 
@@ -151,7 +151,7 @@ func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
 		return SourceError{err}
 	}
 	defer o.Close()
-	p, err := maintain.Preview(ctx, o.Source, o.Meta.StartedAt, r, request.Options)
+	p, err := session.Preview(ctx, o.Source, o.Meta.StartedAt, r, request.Options)
 	if _, isMissing := errors.AsType[*collectors.Gap](err); isMissing {
 		return usererr.Hint(err, "the capture lacks what the plan needs; use --dry-run on the cluster")
 	} else if err != nil {
@@ -199,7 +199,7 @@ func (x *Fixer) ApplyPlanFile(ctx context.Context, path string, resume bool) err
 	return WithHint(s.Rehearse(ctx, p, resume))
 }
 
-func (x *Fixer) carryOut(ctx context.Context, s *maintain.Session, p *remediate.Plan, resume bool) error {
+func (x *Fixer) carryOut(ctx context.Context, s *session.Session, p *remediate.Plan, resume bool) error {
 	if x.step.OnRecipePlan != nil {
 		if err := x.step.OnRecipePlan(s.PlanFile(p)); err != nil {
 			return err

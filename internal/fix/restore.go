@@ -9,11 +9,11 @@ import (
 
 	"github.com/ktriage/ktriage/internal/advise/restore"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/session"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // Runbook verifies a snapshot, and returns the steps that restore it.
@@ -45,7 +45,7 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 	}
 	if runbook.IsComplete() {
 		if !x.DryRun {
-			if err := maintain.RunRestore(ctx, blocks[len(blocks)-1:], false, x.Stdout); err != nil {
+			if err := session.RunRestore(ctx, blocks[len(blocks)-1:], false, x.Stdout); err != nil {
 				err := fmt.Errorf("this snapshot is restored, but the API server is not ready: %v", err)
 				return txn.Failed(usererr.Hint(err, "ktriage doctor shows why"))
 			}
@@ -69,7 +69,7 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 	if err := x.api.Lock(ctx); err != nil {
 		return err
 	}
-	if err := maintain.RunRestore(ctx, blocks, discardsWrites, x.Stdout); err != nil {
+	if err := session.RunRestore(ctx, blocks, discardsWrites, x.Stdout); err != nil {
 		return txn.Failed(err)
 	}
 	fmt.Fprintln(x.Stdout, "restored, and the API server is ready; run "+x.Name+" doctor, and then save a new snapshot")

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/session"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // ErrNothingOnNode says that the far end of --ssh has nothing to do.
@@ -44,7 +44,7 @@ func ResultOf(err error) sequence.Result {
 		return sequence.Stopped
 	case isOneOf(txn.ErrAbsent, txn.ErrPartNoChange, errNoChange):
 		return sequence.Inapplicable
-	case isOneOf(txn.ErrNoChange, remoteedit.ErrNothingToDo, maintain.ErrCarriedOut, errNoEdit):
+	case isOneOf(txn.ErrNoChange, remoteedit.ErrNothingToDo, session.ErrCarriedOut, errNoEdit):
 		return sequence.Unneeded
 	}
 	return sequence.Refused

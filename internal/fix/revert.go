@@ -11,14 +11,13 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/revertview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
 )
 
 // takeBack makes the revert with an ID, or lists the reverts.
@@ -68,7 +67,7 @@ func (x *Fixer) findReverts(ctx context.Context) (revertCache, error) {
 		Root: x.Source.HostRoot, Only: x.Source.HostRoot != "", ClusterNamed: x.ClusterNamed,
 		SSH: run.SSHOptions{On: len(x.hosts) > 0, Hosts: x.hosts},
 	}}
-	if dir, err := maintain.ObjectJournal(x.Env, x.StateDirectory); err == nil {
+	if dir, err := ObjectJournal(x.Env, x.StateDirectory); err == nil {
 		d.Journal = dir
 	}
 	all, outcome, err := x.Reverts(ctx, d)

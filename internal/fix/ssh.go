@@ -14,9 +14,9 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // onNodes calls local, here or on each host of --ssh. remote has the action's own arguments. undo is set if it is one.

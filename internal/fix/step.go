@@ -10,12 +10,12 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/remediate"
+	"github.com/ktriage/ktriage/remediate/session"
 )
 
 // Limits are the options of recipes that an operator sets for a whole plan. None of them changes what a step does to the cluster.
@@ -66,7 +66,7 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		if !call.DryRun && result != sequence.Unneeded {
 			*reverts = revertCache{}
 		}
-		if needsExec, ok := errors.AsType[*maintain.NeedsExec](err); ok {
+		if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok {
 			call.Route.Exec = true
 			err = HintAtExec(needsExec, x.Connection.Command(call.Args().String()))
 		}

@@ -9,10 +9,9 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/maintain"
-	"github.com/ktriage/ktriage/internal/maintain/remoteedit"
-	"github.com/ktriage/ktriage/internal/maintain/txn"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 func (x *Fixer) undo(ctx context.Context, u *edit.Undo) error {
@@ -74,8 +73,8 @@ type journaledEdit struct {
 
 // journaled returns the edits of this node's files and of this user's objects, newest first.
 func (x *Fixer) journaled() (all []journaledEdit) {
-	dirs := []journal.Dir{maintain.FileJournal(x.Source.HostRoot)}
-	if dir, err := maintain.ObjectJournal(x.Env, x.StateDirectory); err == nil && x.Peer == "" {
+	dirs := []journal.Dir{FileJournal(x.Source.HostRoot)}
+	if dir, err := ObjectJournal(x.Env, x.StateDirectory); err == nil && x.Peer == "" {
 		dirs = append(dirs, dir)
 	}
 	for _, dir := range dirs {

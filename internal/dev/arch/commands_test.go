@@ -20,7 +20,7 @@ var (
 )
 
 // storedCommands is the one file that may do so: the journal of a plan has its steps as arguments.
-const storedCommands = "internal/maintain/sequence/stored.go"
+const storedCommands = "internal/fix/sequence/stored.go"
 
 func TestNoCommandIsParsedBetweenThePlannerAndTheCluster(t *testing.T) {
 	var found []string

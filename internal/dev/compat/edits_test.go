@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
+	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
 // editing has the releases with edit journals. Each finished one edit of each kind, and was killed while it verified another.

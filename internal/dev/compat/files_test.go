@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/maintain/fileedit/nodetest"
 	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
 func TestStoredFileContents(t *testing.T) {

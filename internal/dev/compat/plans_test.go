@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/maintain/sequence"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
 )
 
 // The plan of ad59c553 deletes the webhook configurations gate and limits. It was killed while it verified the second deletion.

@@ -1,0 +1,151 @@
+package dialogue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/view/fixview"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/remediate/txn"
+)
+
+// applyRepair previews, confirms and applies the plan of a repair. The outcome is zero if nothing was changed.
+func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.Repair) (outcome.Outcome, error) {
+	record := &sequence.Record{
+		ID:      l.Store.NewID(),
+		Created: l.Console.Now().UTC(),
+		Cluster: l.diagnosedCluster,
+		Plan:    repair.Plan.ID,
+		Problem: outcome.BaselineOf(l.latest, p),
+		Steps:   sequence.StepsOf(repair, l.latest.Cluster.ID),
+		ByHand:  repair.ByHand(),
+	}
+	state := stateOf(p)
+	l.markTried(record.Plan, state)
+	if err := l.refuseRepeat(record, state); err != nil {
+		return outcome.Outcome{}, err
+	}
+	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
+		return outcome.Outcome{}, err
+	}
+	runner := l.newRunner()
+	if confirmed, err := l.confirm(ctx, runner, record, preparations(p)); !confirmed {
+		return outcome.Outcome{}, err
+	}
+	unlock, err := l.Store.Lock(record.ID)
+	if err != nil {
+		return outcome.Outcome{}, fmt.Errorf("start the plan: %w", err)
+	}
+	defer unlock()
+	return l.carryOut(ctx, runner, record, l.verificationView(p))
+}
+
+// confirm shows the preview of a plan's remaining steps, and asks once. A dry run is not confirmed, and has no error.
+func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *sequence.Record, first []report.Remedy) (bool, error) {
+	if err := runner.CheckCluster(record); err != nil {
+		return false, err
+	}
+	l.Console.ProgressNote("previewing the plan")
+	previews, err := runner.Preview(ctx, record)
+	l.Console.EraseProgress()
+	if err != nil {
+		return false, fmt.Errorf("the plan is refused, and nothing was changed: %w", err)
+	}
+	l.drawPreviews(record, previews)
+	var steps []fixview.Step
+	for _, preview := range previews {
+		steps = append(steps, fixview.Step{Number: preview.Step + 1, Remedy: record.Steps[preview.Step].Remedy})
+	}
+	l.draw(func(s *layout.Screen) {
+		fixview.ByHand(s, "First", first)
+		fixview.Plan(s, steps, len(record.Steps))
+		fixview.ByHand(s, "By hand", record.ByHand)
+	})
+	isDangerous := slices.ContainsFunc(steps, func(step fixview.Step) bool { return step.Risk == checks.Dangerous })
+	return l.agree(ctx, isDangerous)
+}
+
+// agree asks the one question of a plan. A dangerous plan needs the whole word.
+func (l *Loop) agree(ctx context.Context, isDangerous bool) (bool, error) {
+	var agreed bool
+	var lead string
+	if name := l.clusterName(); name != "" {
+		lead = "The cluster is " + name + ". "
+	}
+	switch {
+	case l.DryRun:
+		return false, nil
+	case l.Yes:
+		agreed = true
+	case isDangerous:
+		agreed = l.Console.Prompt(ctx, lead+"Type yes to continue:") == "yes"
+	default:
+		agreed = l.Console.Ask(ctx, lead+"Continue?")
+	}
+	if !agreed {
+		return false, txn.ErrNotConfirmed
+	}
+	return true, nil
+}
+
+func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview) {
+	for _, preview := range previews {
+		l.draw(func(s *layout.Screen) {
+			if len(record.Steps) > 1 {
+				s.Text(layout.Strong, fmt.Sprintf("Step %d of %d", preview.Step+1, len(record.Steps)))
+			}
+			switch {
+			case preview.IsUnneeded:
+				s.Text(layout.Plain, "At present, this step has nothing to change.")
+			case preview.Obstacle != nil:
+				s.Text(layout.Warning, "This step is checked again after the earlier ones. At present it would be refused:")
+				fixview.Output(s, "  ", redact.Output(preview.Obstacle.Error()))
+			case preview.Restores:
+				s.Text(layout.Plain, "This step was interrupted. It is first taken back, as follows, and then repeated if it still fits.")
+			}
+			fixview.Output(s, "", preview.Text)
+		})
+	}
+}
+
+// carryOut applies the steps, and says whether the problem is gone. The caller holds the lock.
+func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (outcome.Outcome, error) {
+	states := l.statesOf(record)
+	l.draw(func(*layout.Screen) {})
+	wait := l.Wait
+	if err := runner.Apply(ctx, record); err != nil {
+		stopped, _ := errors.AsType[*sequence.StepError](err)
+		if stopped != nil && stopped.Result == sequence.Refused && !record.HasStarted() {
+			record.Stage = sequence.Kept
+			return outcome.Outcome{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
+		}
+		l.printError(err)
+		wait = 0
+	}
+	if now := l.Cluster(); record.IsFor(now) { // a step may have corrected the kubeconfig's server
+		l.diagnosedCluster = now
+	}
+	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
+		wait = 0
+	}
+	result := l.await(ctx, record.Problem, view, wait)
+	if result.Verdict == outcome.Fixed && record.Stage != sequence.Applied {
+		result.Verdict = outcome.CannotTell
+		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
+	}
+	l.recordVerdict(record, result, states)
+	l.draw(func(s *layout.Screen) {
+		fixview.Verdict(s, record.Problem, result, l.latest)
+		s.Gap()
+		l.addSequel(s, record, result)
+	})
+	return result, nil
+}

@@ -1,0 +1,331 @@
+package dialogue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+// A fault is reported until the command that cures it has run.
+type fault struct {
+	id    string
+	steps []report.Remedy
+	cure  string
+	// overSSH replaces the steps in a diagnosis that sees the nodes.
+	overSSH  []report.Remedy
+	symptoms []report.Symptom
+}
+
+type cluster struct {
+	faults []fault
+	// applied has the commands that have run, and failing the one that fails.
+	applied []string
+	failing string
+	// isBlind makes the checks of cured faults unknown.
+	isBlind bool
+	store   sequence.Store
+	now     time.Time
+}
+
+func newCluster(t *testing.T, faults ...fault) *cluster {
+	return &cluster{faults: faults, store: sequence.StoreIn(t.TempDir()), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
+}
+
+func step(args string) report.Remedy {
+	r := typed("ktriage fix " + args)
+	r.Title = "apply " + args
+	r.Role = checks.Repair
+	r.Undo = effect.Journal
+	return r
+}
+
+func typed(template string) report.Remedy {
+	line, _ := command.Place{}.Render(template)
+	return report.Remedy{Command: line.Text, Fixes: line.Fixes, Diagnosis: line.Diagnosis}
+}
+
+func then(args string) report.Remedy {
+	r := step(args)
+	r.Then = true
+	return r
+}
+
+func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.Report, error) {
+	rep := &report.Report{Status: checks.OK, Totals: report.Totals{OK: 1}}
+	for _, f := range c.faults {
+		finding := report.Finding{Check: checks.ID("check-" + f.id), Target: collectors.Target{Component: collectors.Webhooks, Name: f.id}}
+		steps := f.steps
+		if view.Node.SSH.On && f.overSSH != nil {
+			steps = f.overSSH
+		}
+		switch {
+		case !slices.Contains(c.applied, "ktriage fix "+f.cure):
+			finding.Status = checks.Critical
+			rep.Status = checks.Critical
+			rep.Problems = append(rep.Problems, report.Problem{
+				ID: f.id, Check: finding.Check, Target: finding.Target, Status: checks.Critical, Summary: "fault " + f.id, Chosen: steps,
+				Symptoms: f.symptoms,
+			})
+		case !c.isBlind:
+			finding.Status = checks.OK
+		}
+		rep.Findings = append(rep.Findings, finding)
+	}
+	rep.AddPlans(report.Site{ViewFlags: view.ViewFlags()})
+	return rep, nil
+}
+
+func (c *cluster) engine(ctx context.Context, call sequence.Call) (sequence.Result, error) {
+	line := call.Args().String()
+	switch {
+	case call.Args().Is("fix", "undo"):
+		return sequence.Unneeded, errors.New("there is no edit")
+	case call.DryRun:
+		fmt.Fprintln(call.Stdout, "preview of", line)
+		return sequence.Changed, nil
+	case !call.Operator.Confirm(ctx):
+		return sequence.Refused, errors.New("not confirmed")
+	case line == "ktriage fix "+c.failing:
+		return sequence.Restored, errors.New("it did not start")
+	}
+	c.applied = append(c.applied, line)
+	return sequence.Changed, nil
+}
+
+// planID returns the ID of the first problem's first plan.
+func (c *cluster) planID() string {
+	rep, _ := c.diagnose(context.Background(), run.DoctorOptions{})
+	return rep.Problems[0].Plans[0].ID
+}
+
+// A session is one run of ktriage fix.
+type session struct {
+	*Loop
+	t      *testing.T
+	output *strings.Builder
+}
+
+func (c *cluster) session(t *testing.T, isInteractive bool, answers ...string) session {
+	output := new(strings.Builder)
+	return session{t: t, output: output, Loop: &Loop{
+		Console: &console.Console{
+			Stdin: strings.NewReader(strings.Join(answers, "\n")), Stdout: output, Stderr: output,
+			Now: func() time.Time { return c.now },
+		},
+		Screen:      func() *layout.Screen { return &layout.Screen{Width: 200} },
+		Diagnose:    c.diagnose,
+		Engine:      c.engine,
+		Store:       c.store,
+		Cluster:     func() sequence.Cluster { return sequence.Cluster{Context: "prod"} },
+		Interactive: isInteractive,
+		Yes:         !isInteractive,
+	}}
+}
+
+// expect returns a function that checks a result, and that the output and the error have some texts in this order.
+func (s session) expect(want outcome.Verdict, wantsError bool, texts ...string) func(outcome.Verdict, error) {
+	return func(got outcome.Verdict, err error) {
+		s.t.Helper()
+		all := s.output.String()
+		if err != nil {
+			all += err.Error() + "\n" + usererr.HintOf(err)
+		}
+		if got != want || (err != nil) != wantsError {
+			s.t.Fatalf("got %q, want %q:\n%s", got, want, all)
+		}
+		rest := all
+		for _, text := range texts {
+			var found bool
+			if _, rest, found = strings.Cut(rest, text); !found {
+				s.t.Fatalf("%q is missing, or out of order:\n%s", text, all)
+			}
+		}
+	}
+}
+
+func (c *cluster) wantApplied(t *testing.T, args ...string) {
+	t.Helper()
+	var want []string
+	for _, a := range args {
+		want = append(want, "ktriage fix "+a)
+	}
+	if !slices.Equal(c.applied, want) {
+		t.Fatalf("got %q, want %q", c.applied, want)
+	}
+}
+
+func TestOneConfirmationCoversAPlanAndTheNextProblemIsOffered(t *testing.T) {
+	final := then("etcd-compact")
+	final.Undo = ""
+	c := newCluster(t,
+		fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), final}, cure: "etcd-compact"},
+		fault{id: "bb", steps: []report.Remedy{step("object b/1 --delete")}, cure: "object b/1 --delete"})
+	s := c.session(t, true, "y", "n")
+	s.expect(outcome.Fixed, false, "fault aa", "preview of ktriage fix object a/1", "preview of ktriage fix etcd-compact",
+		"Step 2 cannot be undone", "Continue?", "1/2", "2/2", "FIXED", "ktriage fix undo", "fault bb", "Show the plan")(s.Guide(t.Context()))
+	c.wantApplied(t, "object a/1 --delete", "etcd-compact")
+}
+
+func TestDecliningChangesNothing(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
+	s := c.session(t, true, "")
+	s.expect("", false, "Continue?")(s.Guide(t.Context()))
+	c.wantApplied(t)
+}
+
+func TestDangerousPlanNeedsTheWholeWord(t *testing.T) {
+	dangerous := step("etcd-member-remove")
+	dangerous.Risk = checks.Dangerous
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{dangerous}})
+	s := c.session(t, true, "y")
+	s.expect("", false, "DANGER", "Type yes")(s.Guide(t.Context()))
+	c.wantApplied(t)
+}
+
+func twoChoices() fault {
+	return fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), step("object a/2 --delete")}, cure: "object a/2 --delete"}
+}
+
+func TestFailedChoiceIsNotOfferedAgain(t *testing.T) {
+	c := newCluster(t, twoChoices())
+	s := c.session(t, true, "1", "y", "y", "y")
+	s.expect(outcome.Fixed, false, "Choose", "Which? [1/2/N]", "NOT FIXED", "Show the plan", "FIXED  The problem is gone")(s.Guide(t.Context()))
+	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
+	if asked := strings.Count(s.output.String(), "Which?"); asked != 1 {
+		t.Errorf("the choice was offered %d times", asked)
+	}
+}
+
+func TestYesNeverChooses(t *testing.T) {
+	c := newCluster(t, twoChoices())
+	s := c.session(t, false, "1", "y")
+	s.expect("", true, "ktriage fix --problem aa-", "ktriage fix --problem aa-", "nothing was changed")(s.Problem(t.Context(), "aa"))
+	c.wantApplied(t)
+}
+
+func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "nothing"})
+	s := c.session(t, false)
+	s.expect(outcome.NotFixed, false, "NOT FIXED", "The changes are kept")(s.Problem(t.Context(), c.planID()))
+	c.faults[0].symptoms = []report.Symptom{{Check: "seen-in-a-longer-sample", Status: checks.Warning}}
+	s = c.session(t, false)
+	s.expect("", true, "did not end the problem", "--again")(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t, "object a/1 --delete")
+
+	c.now = c.now.Add(failureCountsFor)
+	s = c.session(t, true, "y", "y", "y")
+	s.expect(outcome.NotFixed, false)(s.Guide(t.Context()))
+	c.wantApplied(t, "object a/1 --delete", "object a/1 --delete")
+}
+
+func TestUnseenResultIsNoSuccess(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
+	c.isBlind = true
+	s := c.session(t, false)
+	s.expect(outcome.CannotTell, false, "CANNOT TELL", "has no result", "ktriage doctor")(s.Problem(t.Context(), c.planID()))
+}
+
+func TestStoppedPlanIsResumed(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), then("object a/2 --delete")}, cure: "object a/2 --delete"})
+	c.failing = "object a/2 --delete"
+	s := c.session(t, false)
+	s.expect(outcome.NotFixed, false, "step 2: it did not start", "NOT FIXED", "ktriage fix --resume ")(s.Problem(t.Context(), c.planID()))
+	records, _ := c.store.Records()
+	c.failing = ""
+
+	c.now = c.now.Add(2 * resumeWithin)
+	s = c.session(t, false)
+	s.expect("", true, "may have changed since")(s.Resume(t.Context(), records[0].ID))
+	c.now = records[0].Created
+	s = c.session(t, false)
+	s.expect(outcome.Fixed, false, "has done 1 of 2 steps", "2/2", "FIXED")(s.Resume(t.Context(), records[0].ID))
+	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
+}
+
+func TestRouteIsTakenOnlyIfAllowed(t *testing.T) {
+	const edit = "manifest etcd --untab --ssh=cp-1"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(edit)}, cure: edit, overSSH: []report.Remedy{step("revert 123456")}})
+	s := c.session(t, false)
+	s.expect("", true, "log in to cp-1", "ktriage fix --problem "+c.planID()+" --ssh=cp-1")(s.Problem(t.Context(), c.planID()))
+	if strings.Contains(s.output.String(), "preview of") {
+		t.Error("the preview has logged in")
+	}
+
+	// The printed command applies the report's plan, although a diagnosis over SSH would have another.
+	s = c.session(t, false)
+	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
+	s.expect(outcome.Fixed, false)(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t, edit)
+}
+
+func TestDiagnosisOverSSHIsOffered(t *testing.T) {
+	const edit = "revert 123456 --ssh=cp-1"
+	look := typed("ktriage doctor --ssh=cp-1")
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look}, cure: edit, overSSH: []report.Remedy{step(edit)}})
+	s := c.session(t, true, "y", "y")
+	s.expect(outcome.Fixed, false, "log in to cp-1", "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
+	c.wantApplied(t, edit)
+}
+
+func TestDiagnosisOverSSHComesBeforeAStopgapThatFollowsIt(t *testing.T) {
+	const edit, stopgap = "revert 123456 --ssh=cp-1", "object a/1 --delete"
+	look := typed("ktriage doctor --ssh=cp-1")
+	for answer, want := range map[string]string{"y": edit, "n": stopgap} {
+		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look, step(stopgap)}, cure: want, overSSH: []report.Remedy{step(edit)}})
+		s := c.session(t, true, answer, "y")
+		s.expect(outcome.Fixed, false, "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
+		c.wantApplied(t, want)
+	}
+}
+
+func TestSwitchOfContextStopsThePlan(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
+	s := c.session(t, false)
+	s.Cluster = func() sequence.Cluster {
+		if strings.Contains(s.output.String(), "preview of") {
+			return sequence.Cluster{Context: "staging"}
+		}
+		return sequence.Cluster{Context: "prod"}
+	}
+	s.expect("", true, `the plan is for context "prod"`, `but context "staging"`)(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t)
+}
+
+func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
+	s := c.session(t, false)
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		defer func() { c.applied = nil }()
+		return c.diagnose(ctx, view)
+	}
+	s.expect(outcome.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), c.planID()))
+}
+
+func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
+	printed := c.planID()
+	c.faults[0].id = "bb"
+	for _, stale := range []string{"aa", "aa-123456"} {
+		s := c.session(t, false)
+		s.expect("", true, "no problem has the ID aa")(s.Problem(t.Context(), stale))
+	}
+	s := c.session(t, false)
+	s.expect(outcome.Fixed, false, "FIXED")(s.Problem(t.Context(), printed))
+	c.wantApplied(t, "object a/1 --delete")
+}

@@ -1,0 +1,203 @@
+package dialogue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/view/fixview"
+	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
+)
+
+var (
+	validID = lazyregexp.New(`^[0-9a-f]+(-[0-9a-f]+(-([0-9a-f]{6}){1,2})?)?$`)
+
+	errNoPlan      = errors.New("ktriage has no plan that it can apply to this problem, so nothing was changed")
+	errInterrupted = errors.New("interrupted")
+)
+
+// Problem repairs the problem with an ID. If that is the ID of one of its plans, it applies that plan.
+func (l *Loop) Problem(ctx context.Context, id string) (outcome.Verdict, error) {
+	if !validID().MatchString(id) {
+		return "", usererr.Hint(usererr.Usagef("--problem %q is not an ID", id), "ktriage doctor prints the command for a problem")
+	}
+	p, err := l.lookUp(ctx, id)
+	if err != nil {
+		return "", err
+	}
+	l.draw(func(s *layout.Screen) {
+		fixview.Headline(s, l.latest, p)
+		s.Gap()
+		fixview.Cause(s, l.latest, p)
+	})
+	result, err := l.treatNamed(ctx, p, id)
+	if result.Verdict == outcome.Fixed {
+		l.nameNextProblem()
+	}
+	return result.Verdict, err
+}
+
+// lookUp diagnoses the cluster, and returns the problem with an ID. A report's command has the routes that its plan needs,
+// and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan,
+// unless a person can choose from the plans that it has found for the same problem.
+func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
+	if err := l.diagnose(ctx, l.View); err != nil {
+		return report.Problem{}, err
+	}
+	p, found := findNamed(l.latest, id)
+	isSettled := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
+	if route := l.View.Route(); !isSettled && !route.IsZero() {
+		narrow := withoutRoutes(l.View)
+		rep, err := l.Diagnose(ctx, narrow)
+		if err != nil || ctx.Err() != nil {
+			rep = new(report.Report)
+		}
+		if other, ok := findNamed(rep, id); ok && isNamed(other, id) {
+			l.noteWiderDiagnosis()
+			l.allowed = route
+			l.View = narrow
+			l.latest = rep
+			return other, nil
+		}
+	}
+	if !found {
+		err := fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
+		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
+	}
+	return p, nil
+}
+
+// noteWiderDiagnosis tells the operator of a diagnosis that has seen more than the report whose plan is applied.
+func (l *Loop) noteWiderDiagnosis() {
+	p, found := l.nextProblem(tour{})
+	if !found {
+		return
+	}
+	l.draw(func(s *layout.Screen) {
+		s.Row("Note", "With more access than the report had, the diagnosis has another plan or cause: "+p.Root().Headline()+".")
+		s.Command("", l.doctorCommand())
+	})
+}
+
+// findNamed returns the problem that an ID begins with, or else one whose plan has the very same steps.
+// A problem can get another ID while it develops, for example when a pod that was starting begins to crash.
+func findNamed(rep *report.Report, id string) (report.Problem, bool) {
+	own, found := findProblem(rep, report.ParsePlanID(id).Problem)
+	if found {
+		return own, true
+	}
+	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return isNamed(p, id) })
+	if i < 0 {
+		return report.Problem{}, false
+	}
+	return rep.Problems[i], true
+}
+
+// isNamed reports whether an ID is that of a problem, or names the steps of one of its plans.
+func isNamed(p report.Problem, id string) bool {
+	return p.ID == id || slices.ContainsFunc(p.Plans, func(plan report.Plan) bool { return plan.HasStepsOf(id) })
+}
+
+func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (outcome.Outcome, error) {
+	for _, repair := range p.Repairs() {
+		if hasPlan(repair) && repair.Plan.HasStepsOf(id) {
+			return l.applyRepair(ctx, p, repair)
+		}
+	}
+	isStale := id != p.ID
+	switch {
+	case len(p.Plans) == 0:
+		l.draw(func(s *layout.Screen) { part.Repair(s, p) })
+		return outcome.Outcome{}, errNoPlan
+	case isStale && l.Interactive:
+		l.draw(func(s *layout.Screen) { s.Row("Note", "The plan has changed since the report.") })
+	case isStale:
+		l.draw(func(s *layout.Screen) { fixview.Choices(s, p.Repairs(), true) })
+		return outcome.Outcome{}, errors.New("the plan has changed since the report, so nothing was changed")
+	case l.Yes:
+		l.draw(func(s *layout.Screen) { fixview.Choices(s, p.Repairs(), true) })
+		return outcome.Outcome{}, errors.New("--yes needs the command of one plan, so nothing was changed")
+	}
+	return l.treat(ctx, p)
+}
+
+// treat lets the operator choose among a problem's repairs, and carries that one out.
+func (l *Loop) treat(ctx context.Context, p report.Problem) (outcome.Outcome, error) {
+	repairs := l.openRepairs(p)
+	if len(repairs) == 0 {
+		l.draw(func(s *layout.Screen) { part.Repair(s, p) })
+		return outcome.Outcome{}, errNoPlan
+	}
+	repair, chosen := l.choose(ctx, repairs)
+	switch {
+	case !chosen:
+		return outcome.Outcome{}, txn.ErrNotConfirmed
+	case hasPlan(repair):
+		return l.applyRepair(ctx, p, repair)
+	}
+	l.draw(func(s *layout.Screen) { fixview.ByHand(s, "By hand", slices.Concat(preparations(p), repair.Steps)) })
+	if !l.Interactive || l.DryRun || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
+		return outcome.Outcome{}, errNoPlan
+	}
+	before := outcome.BaselineOf(l.latest, p)
+	result := l.await(ctx, before, l.verificationView(p), l.Wait)
+	l.draw(func(s *layout.Screen) { fixview.Verdict(s, before, result, l.latest) })
+	return result, nil
+}
+
+// preparations returns the steps that a report lists before its first repair, such as a look or a backup.
+func preparations(p report.Problem) []report.Remedy { return p.Steps()[:p.Repairs()[0].First] }
+
+func hasPlan(repair report.Repair) bool { return repair.Plan != nil }
+
+func (l *Loop) choose(ctx context.Context, repairs []report.Repair) (report.Repair, bool) {
+	if len(repairs) == 1 {
+		return repairs[0], true
+	}
+	l.draw(func(s *layout.Screen) { fixview.Choices(s, repairs, !l.Interactive) })
+	var numbers []string
+	for i := range repairs {
+		numbers = append(numbers, strconv.Itoa(i+1))
+	}
+	i := slices.Index(numbers, l.Console.Prompt(ctx, "Which? ["+strings.Join(numbers, "/")+"/N]"))
+	if i < 0 {
+		return report.Repair{}, false
+	}
+	return repairs[i], true
+}
+
+// HasCriticalProblem reports whether the latest diagnosis has one.
+func (l *Loop) HasCriticalProblem() bool {
+	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, isCritical)
+}
+
+func isCritical(p report.Problem) bool { return p.Status == checks.Critical && !outcome.IsAftermath(p) }
+
+// nameNextProblem keeps a fixed problem from passing for a healthy cluster.
+func (l *Loop) nameNextProblem() {
+	p, found := l.nextProblem(tour{})
+	if !found {
+		return
+	}
+	if i := slices.IndexFunc(l.latest.Problems, isCritical); i >= 0 {
+		p = l.latest.Problems[i]
+	}
+	next := p.FixCommand
+	if next == "" {
+		next = l.doctorCommand()
+	}
+	l.draw(func(s *layout.Screen) {
+		fixview.Headline(s, l.latest, p)
+		s.Command("Next", next)
+	})
+}

@@ -1,0 +1,96 @@
+package dialogue
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
+)
+
+// allowRoute asks for the routes of a plan that the operator has not allowed yet. whole is the command that has them all.
+func (l *Loop) allowRoute(ctx context.Context, needed command.Route, whole string) error {
+	missing := needed.Beyond(l.allowed.Join(l.View.Route()))
+	if missing.IsZero() {
+		return nil
+	}
+	need := "the plan has to " + describe(missing)
+	if !l.Interactive {
+		return usererr.Hint(errors.New(need+", so nothing was changed"), "this command allows that:\n  "+whole)
+	}
+	l.draw(func(s *layout.Screen) { s.Row("Access", layout.Sentence(need)) })
+	if !l.Console.Ask(ctx, "Allow that?") {
+		return txn.ErrNotConfirmed
+	}
+	l.allowed = l.allowed.Join(missing)
+	return nil
+}
+
+// describe says what a route does, after "to".
+func describe(route command.Route) string {
+	var actions []string
+	switch {
+	case len(route.Hosts) > 0:
+		actions = append(actions, "log in to "+checks.List(route.Hosts, 7)+" with ssh and sudo")
+	case route.SSH:
+		actions = append(actions, "log in to the nodes with ssh and sudo")
+	}
+	if route.Exec {
+		actions = append(actions, "run etcdctl in etcd's pods")
+	}
+	return phrase.And(actions)
+}
+
+// offerWiderView diagnoses again over SSH, if the report asks for that ahead of any plan, and the operator agrees.
+func (l *Loop) offerWiderView(ctx context.Context, p report.Problem) (widened bool, err error) {
+	route, isAsked := askedRoute(p)
+	if !isAsked || l.View.Node.SSH.On || l.View.Node.Only {
+		return false, nil
+	}
+	l.draw(func(s *layout.Screen) { s.Row("Access", "To find the cause, ktriage has to "+describe(route)+".") })
+	if !l.Console.Ask(ctx, "Allow that?") {
+		return false, nil
+	}
+	wider := l.View
+	wider.Node.SSH.On = true
+	wider.Node.SSH.Hosts = route.Hosts
+	l.Console.ProgressNote("diagnosing the nodes")
+	if err := l.diagnose(ctx, wider); err != nil {
+		return false, err
+	}
+	l.View = wider
+	return true, nil
+}
+
+// askedRoute returns the route of a step that repeats the diagnosis over SSH, unless a plan comes before that step.
+func askedRoute(p report.Problem) (command.Route, bool) {
+	steps := p.Steps()
+	if len(p.Plans) > 0 {
+		steps = steps[:p.Plans[0].Steps[0]]
+	} else if p.NextCommand != nil {
+		steps = append(slices.Clone(steps), *p.NextCommand)
+	}
+	for _, step := range steps {
+		if step.Diagnosis == nil || !step.Diagnosis.Route.SSH {
+			continue
+		}
+		if len(step.Placeholders) > 0 { // --ssh looks for the hosts itself
+			return command.Route{SSH: true}, true
+		}
+		return command.Route{SSH: true, Hosts: step.Diagnosis.Route.Hosts}, true
+	}
+	return command.Route{}, false
+}
+
+func withoutRoutes(view run.DoctorOptions) run.DoctorOptions {
+	view.Node.SSH = run.SSHOptions{}
+	view.Source.Etcd.ViaExec = false
+	return view
+}

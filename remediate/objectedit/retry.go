@@ -1,0 +1,158 @@
+package objectedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/remediate/txn"
+)
+
+// retryAnnotation is set and removed again. A controller handles each update of its object at once, whereas it retries a
+// rejected pod with a back-off of up to 16 minutes.
+const retryAnnotation = "ktriage.dev/retry"
+
+// A Retry makes the controllers of workloads with rejected pods try again. It changes no spec.
+type Retry struct {
+	*Cluster
+	paths, names []string
+}
+
+// A podCount is what any workload says about the number of its pods.
+type podCount struct {
+	Metadata metav1.ObjectMeta
+	Spec     struct {
+		Replicas *int
+		Suspend  bool
+	}
+	Status struct {
+		Replicas, DesiredNumberScheduled, CurrentNumberScheduled, Active int
+		Conditions                                                       []metav1.Condition
+	}
+}
+
+func (w podCount) lacksPods(kind string) bool {
+	switch kind {
+	case "DaemonSet":
+		return w.Status.CurrentNumberScheduled < w.Status.DesiredNumberScheduled
+	case "Job":
+		hasEnded := slices.ContainsFunc(w.Status.Conditions, func(c metav1.Condition) bool { return c.Status == metav1.ConditionTrue })
+		return w.Status.Active == 0 && !w.Spec.Suspend && !hasEnded
+	}
+	return w.Status.Replicas < *cmp.Or(w.Spec.Replicas, new(1))
+}
+
+// isRejected reports whether the API server has rejected the workload's pods. Only a ReplicaSet has a condition for that.
+func (w podCount) isRejected(failedCreate map[types.UID]bool) bool {
+	return failedCreate[w.Metadata.UID] || slices.ContainsFunc(w.Status.Conditions, func(c metav1.Condition) bool {
+		return c.Type == "ReplicaFailure" && c.Status == metav1.ConditionTrue
+	})
+}
+
+// PlanRetry finds the workloads that lack pods because those were rejected, in all namespaces.
+// What it cannot read is left out and fails no plan, because controllers retry by themselves.
+func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
+	r := &Retry{Cluster: c}
+	failedCreate := map[types.UID]bool{}
+	query := url.Values{"limit": {"500"}, "fieldSelector": {"reason=FailedCreate"}}
+	err := listPages(ctx, c.api, "/api/v1/events", query, asJSON, func(e corev1.Event) {
+		if e.Namespace == e.InvolvedObject.Namespace {
+			failedCreate[e.InvolvedObject.UID] = true
+		}
+	})
+	if err != nil {
+		c.note("could not list the Events: %v", err)
+	}
+	for _, kind := range []string{"ReplicaSet", "StatefulSet", "DaemonSet", "Job"} {
+		group, plural := "/apis/apps/v1/", strings.ToLower(kind)+"s"
+		if kind == "Job" {
+			group = "/apis/batch/v1/"
+		}
+		all, err := listAll[podCount](ctx, c.api, group+plural)
+		if err != nil {
+			c.note("could not list %s: %v", plural, err)
+		}
+		for _, w := range all {
+			m := w.Metadata
+			if m.DeletionTimestamp != nil || !w.lacksPods(kind) || !w.isRejected(failedCreate) {
+				continue
+			}
+			path, name := group+"namespaces/"+m.Namespace+"/"+plural+"/"+m.Name, kind+" "+m.Namespace+"/"+m.Name
+			if err := r.checkSpecStays(ctx, path); err != nil {
+				c.note("%s is left to retry by itself: %v", name, err)
+				continue
+			}
+			r.paths, r.names = append(r.paths, path), append(r.names, name)
+		}
+	}
+	if len(r.paths) == 0 {
+		return nil, fmt.Errorf("found no workload with rejected pods to retry: %w", txn.ErrNoChange)
+	}
+	return r, nil
+}
+
+// checkSpecStays makes the patch as a dry run. A mutating webhook or policy that is newer than a workload changes
+// its pod template at any write, which starts a rollout.
+func (r *Retry) checkSpecStays(ctx context.Context, path string) error {
+	before, err := r.send(ctx, http.MethodGet, path, nil)
+	if err != nil {
+		return err
+	}
+	after, err := r.annotate(ctx, path+dryRun, new("dry-run"))
+	switch {
+	case err != nil:
+		return fmt.Errorf("dry run: %w", err)
+	case !reflect.DeepEqual(before["spec"], after["spec"]):
+		return errors.New("admission would change its spec")
+	}
+	return nil
+}
+
+// Preview implements [txn.Action].
+func (r *Retry) Preview(ctx context.Context) ([]string, error) {
+	return []string{
+		"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5),
+		"their controllers then try at once to create the missing pods; no running pod restarts",
+	}, nil
+}
+
+// Do implements [txn.Action].
+func (r *Retry) Do(ctx context.Context) (string, error) {
+	done := 0
+	for i, path := range r.paths {
+		err := r.checkSpecStays(ctx, path) // a policy may have come while the question waited
+		if err == nil {
+			_, err = r.annotate(ctx, path, new(time.Now().UTC().Format(time.RFC3339Nano)))
+		}
+		if err == nil {
+			done++
+			_, err = r.annotate(ctx, path, nil)
+		}
+		if err != nil {
+			r.note("%s: %v", r.names[i], err)
+		}
+	}
+	return fmt.Sprintf("%d of %s asked to retry", done, checks.Count(len(r.paths), "workload")), nil
+}
+
+// annotate removes the annotation if the value is nil.
+func (r *Retry) annotate(ctx context.Context, path string, value *string) (document, error) {
+	patch := document{"metadata": document{"annotations": document{retryAnnotation: value}}}
+	var reply []byte
+	if err := r.kube.Request(ctx, http.MethodPatch, path, "application/merge-patch+json", asJSON, patch, &reply); err != nil {
+		return nil, err
+	}
+	return decode(reply)
+}
