@@ -76,7 +76,7 @@ test-integration:
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
 test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
-	./remediate/... ./internal/cli ./internal/live/sshnode ./internal/maintain ./internal/report/publish/... ./internal/run ./internal/scheduling/pending
+	./remediate/... ./internal/cli ./internal/live/sshnode ./internal/fix ./internal/report/publish/... ./internal/run ./internal/scheduling/pending
 test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
 	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd,ssh $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)

@@ -23,7 +23,9 @@ const module = "github.com/ktriage/ktriage"
 
 // orchestrates reports whether a package may import a live package. The helpers below internal/cli may not.
 func orchestrates(path string) bool {
-	return strings.TrimPrefix(path, module+"/") == "internal/cli" || under(path, []string{"internal/run", "internal/maintain", "internal/fix"})
+	dir := strings.TrimPrefix(path, module+"/")
+	isEngine := strings.HasPrefix(dir, "remediate/") // remediate itself only plans
+	return dir == "internal/cli" || isEngine || under(path, []string{"internal/run", "internal/fix"})
 }
 
 // local lists the other packages that may touch files or serve HTTP.

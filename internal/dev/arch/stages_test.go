@@ -18,11 +18,11 @@ var stages = []struct {
 	}},
 	{"check", []string{"checks"}},
 	{"judge", []string{"internal/judge"}},
-	{"advise", []string{"internal/advise", "remediate"}},
+	{"advise", []string{"internal/advise", "remediate/."}}, // the planner asks a recipe what it would do
 	{"report", []string{"internal/report"}},
 	{"configure", []string{"internal/config"}},
+	{"remediate", []string{"remediate"}},
 	{"run", []string{"internal/run"}},
-	{"maintain", []string{"internal/maintain"}},
 	{"fix", []string{"internal/fix"}},
 	{"command line", []string{"internal/cli", "cmd"}},
 	{"development", []string{"internal/dev", "internal/integration"}},
