@@ -3,8 +3,8 @@ package machine
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/json"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
