@@ -569,7 +569,9 @@ func TestDatedRevisions(t *testing.T) {
 	turn := func(value, written string) string {
 		return `{"header":{"cluster_id":7,"member_id":1},"kvs":[{"key":"` + b64("compact_rev_key") + `","value":"` + b64(value) + `","mod_revision":` + written + `,"version":12}]}`
 	}
-	ago := func(d time.Duration, rev int64) edit.Sight { return edit.Sight{At: checktest.Now.Add(-d), Revision: rev} }
+	ago := func(d time.Duration, rev int64) edit.Sight {
+		return edit.Sight{At: checktest.Now.Add(-d), Revision: rev}
+	}
 	// The members say that the last compaction ended at 03:01:05, three minutes
 	// ago, and that 900 is the last revision that it removed.
 	long := func(seconds int64) map[string]string {
