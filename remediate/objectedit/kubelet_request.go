@@ -38,6 +38,9 @@ func (c *Cluster) ClientCAs(ctx context.Context) ([]*x509.Certificate, error) {
 	return certificates.Read([]byte(published.Data["client-ca-file"]))
 }
 
+// onControlPlane is the way on for a node on which a reset would erase etcd's data and the CA.
+const onControlPlane = "never reset a control-plane node for this: ktriage doctor, as root on it, prints a repair that uses the node's own CA"
+
 // CheckKubeletRequest refuses the request of a node that was removed or may have been replaced, and tries any other as a dry run.
 func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request) error {
 	name := r.Node
@@ -47,13 +50,16 @@ func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request
 	var node corev1.Node
 	switch err := c.read(ctx, "/api/v1/nodes/"+name, &node); {
 	case writer.StatusCode(err) == http.StatusNotFound:
-		return usererr.Hint(fmt.Errorf("the cluster has no Node %s", name), "if it was removed by mistake, run kubeadm reset and kubeadm join on it")
+		return usererr.Hint(fmt.Errorf("the cluster has no Node %s", name), "if it is a worker that was removed by mistake, run kubeadm reset and kubeadm join on it; "+onControlPlane)
 	case err != nil:
 		return fmt.Errorf("read Node %s: %w", name, err)
 	}
 	if !r.Machine.Is(kubeletcert.Machine{SystemUUID: node.Status.NodeInfo.SystemUUID, MachineID: node.Status.NodeInfo.MachineID}) {
-		return usererr.Hint(fmt.Errorf("another machine may have taken the name %s: the Node's system UUID and machine ID do not identify this one", name),
-			"to use this machine, run kubeadm reset on it, and then kubeadm join with a name that no other machine has")
+		hint := "to use this worker, run kubeadm reset on it, and then kubeadm join with a name that no other machine has"
+		if _, isControlPlane := node.Labels["node-role.kubernetes.io/control-plane"]; isControlPlane {
+			hint = onControlPlane
+		}
+		return usererr.Hint(fmt.Errorf("another machine may have taken the name %s: the Node's system UUID and machine ID do not identify this one", name), hint)
 	}
 	// A clone may have the same identifiers.
 	isAlive, err := isRenewed(ctx, func() (time.Time, error) { return c.leaseRenewal(ctx, name) })

@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/kubeletcert"
 )
 
@@ -60,5 +61,14 @@ func TestAKubeletWhoseClockIsBehindCountsAsAlive(t *testing.T) {
 	})
 	if !isAlive || err != nil {
 		t.Errorf("got %t, %v; want true", isAlive, err)
+	}
+}
+
+func TestAControlPlaneNodeIsNeverToldToReset(t *testing.T) {
+	s := newServer(t)
+	s.put("/api/v1/nodes/cp-1", parse(t, `{kind: Node, metadata: {labels: {node-role.kubernetes.io/control-plane: ""}}}`))
+	err := s.cluster.CheckKubeletRequest(t.Context(), kubeletcert.Request{Node: "cp-1"})
+	if hint := usererr.HintOf(err); strings.Contains(hint, "kubeadm reset") || !strings.Contains(hint, "own CA") {
+		t.Errorf("got %v with the hint %q", err, hint)
 	}
 }
