@@ -41,7 +41,9 @@ var errSilent = errors.New("the API server does not answer")
 
 // API returns the API server of a kubeconfig. It sends no request.
 func (g *Gate) API(conf *rest.Config) *API {
-	kube, _ := live.NewKube(conf, g.Agent) // with an unreadable client certificate, the CA still identifies the cluster
+	own := rest.CopyConfig(conf)
+	own.Timeout = 0                       // a short --request-timeout would not wait for the answer of confirmHalt
+	kube, _ := live.NewKube(own, g.Agent) // with an unreadable client certificate, the CA still identifies the cluster
 	return &API{gate: g, conf: conf, kube: kube}
 }
 

@@ -150,9 +150,9 @@ func TestAnUnreadableHaltSwitchStopsOnlyChangesThroughTheAPI(t *testing.T) {
 }
 
 func TestACachedHaltStopsTheRepairOfANodeOnlyWhileEtcdServesIt(t *testing.T) {
-	const hangsUp = 0
+	const hangsUp, timeoutOfProxy = 0, 1
 	for consistent, wantHalt := range map[int]bool{
-		http.StatusOK: true, http.StatusTooManyRequests: true, http.StatusBadGateway: true, hangsUp: true,
+		http.StatusOK: true, http.StatusTooManyRequests: true, http.StatusBadGateway: true, hangsUp: true, timeoutOfProxy: true,
 		http.StatusGatewayTimeout: false, http.StatusInternalServerError: false, http.StatusNotFound: false,
 	} {
 		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -160,7 +160,10 @@ func TestACachedHaltStopsTheRepairOfANodeOnlyWhileEtcdServesIt(t *testing.T) {
 			case query.Get("resourceVersion") == "0":
 			case consistent == hangsUp, !query.Has("timeout"): // the default of a minute outlasts the client
 				panic(http.ErrAbortHandler)
+			case consistent == timeoutOfProxy:
+				w.WriteHeader(http.StatusGatewayTimeout)
 			default:
+				w.Header().Set("Audit-Id", "1")
 				w.WriteHeader(consistent)
 			}
 		}))

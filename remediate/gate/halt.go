@@ -42,6 +42,9 @@ func (a *API) CheckHalt(ctx context.Context) error {
 // Sources: k8s.io/apiserver/pkg/server/filters/timeout.go, and go.etcd.io/etcd/client/v3/retry.go.
 func (a *API) confirmHalt(ctx context.Context) bool {
 	err := a.kube.Request(ctx, http.MethodGet, configMaps+cluster.HaltName+"?timeout="+storageWait.String(), "", "application/json", nil, nil)
+	if !live.IsFromAPIServer(err) {
+		return true
+	}
 	switch live.StatusCode(err) {
 	case http.StatusNotFound:
 		a.gate.Note("%s does not halt this change: it was deleted, and is only in the API server's cache", haltSwitch)

@@ -38,8 +38,9 @@ const (
 
 // A refusal is an answer of the API server that is no success.
 type refusal struct {
-	code int
-	text string
+	code    int
+	text    string
+	audited bool
 }
 
 func (r *refusal) Error() string {
@@ -55,6 +56,12 @@ func StatusCode(err error) int {
 		return r.code
 	}
 	return 0
+}
+
+// IsFromAPIServer reports whether an error is the answer of an API server, and not of a proxy in front of it.
+func IsFromAPIServer(err error) bool {
+	r, ok := errors.AsType[*refusal](err)
+	return ok && r.audited
 }
 
 // call is Request with JSON, or a JSON patch. In and out are objects, or nil.
@@ -76,7 +83,7 @@ func (k *Kube) send(ctx context.Context, method, path, media string, in, out any
 func (k *Kube) Request(ctx context.Context, method, path, media, accept string, in, out any) error {
 	err := k.client.Do(ctx, kubeapi.Request{Method: method, Path: path, ContentType: media, Accept: accept, In: in, Out: out})
 	if status, ok := errors.AsType[*kubeapi.StatusError](err); ok {
-		return &refusal{status.Code, status.Message}
+		return &refusal{status.Code, status.Message, status.Audited}
 	}
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", method, path, err)
