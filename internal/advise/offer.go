@@ -72,11 +72,16 @@ func (r Run) offerUndo(f checks.Finding, o offer) offer {
 	if !isCompared || len(o.own) > 0 {
 		return o
 	}
+	return only([]checks.Remedy{repair.Undo(entity.Read(r.snapshots()...), d)})
+}
+
+// snapshots returns all views of the run, its own first.
+func (r Run) snapshots() []*collectors.Snapshot {
 	views := []*collectors.Snapshot{r.Snapshot}
 	for _, node := range slices.Sorted(maps.Keys(r.Views)) {
 		if r.Views[node] != r.Snapshot {
 			views = append(views, r.Views[node])
 		}
 	}
-	return only([]checks.Remedy{repair.Undo(entity.Read(views...), d)})
+	return views
 }

@@ -19,8 +19,17 @@ func (r Run) offerInstalledNetwork(f checks.Finding, o offer) offer {
 	if len(f.Values(addon.NetworkAgent)) == 0 {
 		return o
 	}
-	daemonSets, _ := addon.DaemonSets.One(r.Snapshot) // without them, the step's own condition warns
-	return o.withInstalledNetwork(f, daemonSets)
+	return o.withInstalledNetwork(f, r.daemonSets()) // without them, the step's own condition warns
+}
+
+// daemonSets returns those of the first view that could list them.
+func (r Run) daemonSets() (none addon.Directory) {
+	for _, view := range r.snapshots() {
+		if all, gap := addon.DaemonSets.One(view); gap == nil {
+			return all
+		}
+	}
+	return none
 }
 
 func (o offer) withInstalledNetwork(f checks.Finding, daemonSets addon.Directory) offer {
@@ -56,8 +65,7 @@ func (r Run) offerNewNetworkToken(f checks.Finding, o offer) offer {
 	if !f.Status.Bad() || len(f.Quotes) == 0 {
 		return o
 	}
-	daemonSets, _ := addon.DaemonSets.One(r.Snapshot)
-	return o.withNewNetworkToken(f, daemonSets)
+	return o.withNewNetworkToken(f, r.daemonSets())
 }
 
 func (o offer) withNewNetworkToken(f checks.Finding, daemonSets addon.Directory) offer {

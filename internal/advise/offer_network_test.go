@@ -1,10 +1,15 @@
 package advise
 
 import (
+	"context"
+	"io"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
@@ -40,5 +45,27 @@ func TestAnExpiredTokenRestartsItsNetworkAgent(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("%q with DaemonSet %s: got %q, want %q", tt.message, tt.daemonSet, got, tt.want)
 		}
+	}
+}
+
+// A listSource answers each list with its text. An empty one forbids everything.
+type listSource string
+
+func (s listSource) Fetch(_ context.Context, r collectors.Request) (*collectors.Reply, error) {
+	if s == "" || r.Verb != collectors.List {
+		return nil, &collectors.Gap{Reason: collectors.Forbidden}
+	}
+	return &collectors.Reply{Body: io.NopCloser(strings.NewReader(string(s)))}, nil
+}
+
+func TestDaemonSetsComeFromTheViewThatListedThem(t *testing.T) {
+	view := func(list string) *collectors.Snapshot {
+		return collectors.Collect(t.Context(), listSource(list), time.Now(), 0, collectors.Options{}, addon.DaemonSets).Snapshot
+	}
+	blind := view("")
+	node := view(`{"kind":"DaemonSetList","apiVersion":"apps/v1","items":[{"metadata":{"namespace":"kube-system","name":"cilium"}}]}`)
+	r := Run{Snapshot: blind, Views: map[string]*collectors.Snapshot{workstation: blind, "cp-1": node}}
+	if got := r.daemonSets(); !slices.Equal(got, addon.Directory{"kube-system/cilium"}) {
+		t.Errorf("got %q", got)
 	}
 }
