@@ -25,7 +25,7 @@ func (x *Fixer) takeBack(ctx context.Context, id string) error {
 	if id != "" && len(x.Source.From) > 0 {
 		return usererr.Usagef("--from only lists the changes in a capture; to take one back, run the command on the cluster")
 	}
-	found, err := x.findReverts(ctx)
+	found, err := x.findReverts(ctx, id != "")
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ type revertCache struct {
 const revertsLast = time.Minute
 
 // findReverts diagnoses the cluster as doctor does.
-func (x *Fixer) findReverts(ctx context.Context) (revertCache, error) {
+func (x *Fixer) findReverts(ctx context.Context, seeksID bool) (revertCache, error) {
 	if known := x.reverts; known != nil && slices.Equal(known.hosts, x.hosts) && x.Now().Sub(known.at) < revertsLast {
 		return *known, nil
 	}
@@ -70,7 +70,7 @@ func (x *Fixer) findReverts(ctx context.Context) (revertCache, error) {
 	if dir, err := ObjectJournal(x.Env, x.StateDirectory); err == nil {
 		d.Journal = dir
 	}
-	all, outcome, err := x.Reverts(ctx, d)
+	all, outcome, err := x.Reverts(ctx, d, seeksID)
 	if err != nil {
 		return found, err
 	}

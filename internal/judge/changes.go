@@ -46,7 +46,7 @@ func (j Judge) listChanges(r Result) Result {
 		}
 		x.Others = changes
 		f, ok := topology.OfChange(x, r.Snapshot.At)
-		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) { // the node may have been set up with it
+		if x.Unproven && x.Healthy.IsZero() && !isMentioned(f, mentions) && !j.UnprovenChanges { // the node may have been set up with it
 			continue
 		}
 		if ok || j.AllChanges || hidesObjects(x, r.Findings) {

@@ -40,6 +40,8 @@ type Judge struct {
 
 	// AllChanges lists every changed setting, even if nothing points at it.
 	AllChanges bool
+	// UnprovenChanges also lists the settings that only differ from their defaults. An earlier run may have seen an error about one.
+	UnprovenChanges bool
 
 	// Reword applies the configuration to a new finding. It may be nil.
 	Reword func(*checks.Finding)

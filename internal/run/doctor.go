@@ -43,8 +43,8 @@ type DoctorOptions struct {
 	// Continue, if set, runs each diagnosis as the successor of an earlier run.
 	Continue func(context.Context, *Origin, Job, Diagnosis) (*report.Report, error)
 
-	listsReverts bool              // see Job
-	awaited      []report.Incident // the problems that a wait has not seen end
+	listsReverts, seeksRevert bool              // see Job
+	awaited                   []report.Incident // the problems that a wait has not seen end
 }
 
 // A Diagnosis runs a job.
@@ -163,6 +163,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	j.Partial = len(d.Named) > 0
 	j.UpgradeTo = d.UpgradeTo
 	j.listsReverts = d.listsReverts
+	j.seeksRevert = d.seeksRevert
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0 &&
 		d.Workload.Name == "" // the first critical cause may not be the workload's
 	j.viewFlags = d.ViewFlags()

@@ -111,9 +111,9 @@ type Spec struct {
 	// Probe is that of a live run with --probe, and else nil.
 	Probe *Probe
 
-	NoFollowUp bool // read no log that the user did not ask for
-	UpgradeTo  int  // see Job
-	AllChanges bool // see judge.Judge
+	NoFollowUp                  bool // read no log that the user did not ask for
+	UpgradeTo                   int  // see Job
+	AllChanges, UnprovenChanges bool // see judge.Judge
 
 	Started         time.Time
 	Window, Timeout time.Duration
@@ -153,7 +153,7 @@ type Result = judge.Result
 // judge returns the judge of the run's findings.
 func (s Spec) judge() judge.Judge {
 	return judge.Judge{
-		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node, AllChanges: s.AllChanges,
+		Started: s.Started, Timeout: s.Timeout, Loose: s.Loose, OnNode: s.Node, AllChanges: s.AllChanges, UnprovenChanges: s.UnprovenChanges,
 		Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, Reword: s.Reword,
 		OneOfSeveral: s.oneOfSeveral, RecordedText: s.texts.read,
 	}

@@ -56,6 +56,8 @@ type Job struct {
 	edits    []*journal.Entry
 	// listsReverts makes the diagnosis list every change that can be taken back.
 	listsReverts bool
+	// seeksRevert adds those that only an error points to, because the run that has printed an ID may have seen it.
+	seeksRevert bool
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
@@ -90,6 +92,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	}
 	spec.Forgetful, spec.UpgradeTo, spec.Reword = !env.Remembers(), j.UpgradeTo, env.Reword
 	spec.AllChanges = j.listsReverts
+	spec.UnprovenChanges = j.seeksRevert
 	spec.texts = env.texts()
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {

@@ -20,7 +20,9 @@ type RevertNode = advise.RevertNode
 const revertWindow = time.Second
 
 // Reverts repeats a diagnosis, and returns each change that it can take back or refuses to.
-func (env *Env) Reverts(ctx context.Context, d DoctorOptions) ([]Revert, Outcome, error) {
+// seeksID says that the caller looks for an ID which a report has printed.
+func (env *Env) Reverts(ctx context.Context, d DoctorOptions, seeksID bool) ([]Revert, Outcome, error) {
+	d.seeksRevert = seeksID
 	d.listsReverts = true
 	d.RecallOnly = true
 	d.Passes = func(Outcome) bool { return true }
