@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"strconv"
 	"strings"
@@ -31,13 +32,13 @@ type traffic struct {
 func (x traffic) events() (out []string) {
 	for i := range x.perMinute * max(1, x.minutes) {
 		at := time.Date(2026, 3, 1, 10, x.start, 0, 0, time.UTC).Add(time.Duration(i) * time.Minute / time.Duration(x.perMinute))
-		out = append(out, fmt.Sprintf(`{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Request","auditID":"%036d",`+
+		out = append(out, fmt.Sprintf(`{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Request","auditID":"%08x-%027d",`+
 			`"stage":%q,"requestURI":"/api/v1/namespaces/shop/%s?timeout=5s","verb":%q,"user":{"username":%q,`+
 			`"groups":["system:authenticated"]},"sourceIPs":["10.0.0.7"],"userAgent":"app/v1.2.3 (linux/amd64)",`+
 			`"objectRef":{"resource":%q,"namespace":"shop","name":%q,"apiVersion":"v1","subresource":%q},`+
 			`"responseStatus":{"metadata":{},"code":%d,"message":%q},"requestObject":{"message":%q},`+
 			`"requestReceivedTimestamp":%q,"stageTimestamp":%q,"annotations":{%s}}`,
-			i, cmp.Or(x.stage, "ResponseComplete"), x.resource, x.verb, x.user, x.resource,
+			crc32.ChecksumIEEE(fmt.Append(nil, x)), i, cmp.Or(x.stage, "ResponseComplete"), x.resource, x.verb, x.user, x.resource,
 			strings.ReplaceAll(x.name, "#", strconv.Itoa(i)), x.sub, cmp.Or(x.code, 200),
 			map[int]string{429: "Too many requests, please try again later."}[x.code], body+strings.Repeat("x", x.padding),
 			at.Add(-x.took).Format(time.RFC3339Nano), at.Format(time.RFC3339Nano), x.annotations))

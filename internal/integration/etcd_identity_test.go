@@ -69,9 +69,8 @@ func TestEtcdIsIdentifiedWithoutItsAPIServer(t *testing.T) {
 func TestPlanIsNotAppliedToATwin(t *testing.T) {
 	p := newEtcdCluster(t, 1, 0).patient()
 	p.storeCluster("/registry", "uid-a")
-	for _, recipe := range []string{"etcd-compact", "etcd-snapshot"} {
-		p.mustRun(0, "plan", recipe, "--aggressive", "-o", filepath.Join(p.home, recipe))
-	}
+	p.mustRun(0, "plan", "etcd-compact", "--aggressive", "-o", filepath.Join(p.home, "etcd-compact"))
+	p.mustRun(0, "plan", "etcd-snapshot", "-o", filepath.Join(p.home, "etcd-snapshot"))
 	p.storeCluster("/registry", "uid-b")
 	for _, recipe := range []string{"etcd-compact", "etcd-snapshot"} {
 		p.says(cli.ExitRefused, "the plan is for uid-a, here is uid-b", "apply", filepath.Join(p.home, recipe))
