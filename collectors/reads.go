@@ -25,6 +25,10 @@ func ReadOf(r Request, gap *Gap) Read {
 	if gap != nil && gap.Reason == Absent && r.Verb != Scrape {
 		gap = nil
 	}
+	// A restart may remove the container before it, and the kubelet then answers 400. The present container's log decides.
+	if gap != nil && gap.Reason == ServerError && strings.Contains(r.URL, "previous=true") {
+		gap = nil
+	}
 	return Read{SourceName(string(r.Verb) + " " + url), gap}
 }
 
