@@ -410,9 +410,9 @@ func TestCorruptBlocksBesideNoSpace(t *testing.T) {
 	if !strings.Contains(stderr, "CORRUPT") {
 		t.Errorf("got %s", stderr)
 	}
-	for _, r := range []string{"etcd-defrag", "etcd-compact", "etcd-move-leader"} {
-		p.mustRun(cli.ExitRefused, "plan", r, "--rule", "true")
-	}
+	p.mustRun(cli.ExitRefused, "plan", "etcd-defrag", "--rule", "true")
+	p.mustRun(cli.ExitRefused, "plan", "etcd-compact")
+	p.mustRun(cli.ExitRefused, "plan", "etcd-move-leader")
 	// What is to be repaired is to be saved first.
 	snap := filepath.Join(p.home, "corrupt.db")
 	stdout, _ := p.mustRun(0, "fix", "etcd-snapshot", "--file", snap, "--yes")

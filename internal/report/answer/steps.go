@@ -106,7 +106,8 @@ func OfStep(step report.Remedy) Line {
 
 // hasUnstatedSideEffect reports whether a command can disturb the cluster, and neither its step nor a preview says how.
 func hasUnstatedSideEffect(step report.Remedy) bool {
-	asksFirst := step.Undo == effect.Journal || step.Recipe != "" || strings.HasPrefix(strings.TrimPrefix(step.Command, "kubectl "), "ktriage fix ")
+	isFix := step.Role == checks.Repair && strings.HasPrefix(strings.TrimPrefix(step.Command, "kubectl "), "ktriage fix ")
+	asksFirst := step.Undo == effect.Journal || step.Recipe != "" || isFix
 	if step.Command == "" || step.Risk != checks.Disruptive || asksFirst || step.Restarts != "" || step.GivesUp != "" {
 		return false
 	}

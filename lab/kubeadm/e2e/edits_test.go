@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -58,17 +57,11 @@ func TestEdits(t *testing.T) {
 	})
 	t.Run("functions", func(t *testing.T) { testEditedFunctions(t, lab) })
 	t.Run("kill", func(t *testing.T) {
-		var wg sync.WaitGroup // the object has another journal, and needs neither the scheduler nor the kubelet
-		for _, edits := range [][]wrongEdit{ofFiles, {wrongObject}} {
-			wg.Go(func() {
-				for _, e := range edits {
-					for _, stage := range []string{"saved", "applied", "verifying", "restoring", "restored"} {
-						t.Run(e.kind()+" "+stage, func(t *testing.T) { e.testKill(t, lab, stage) })
-					}
-				}
-			})
+		for _, e := range append(ofFiles, wrongObject) {
+			for _, stage := range []string{"saved", "applied", "verifying", "restoring", "restored"} {
+				t.Run(e.kind()+" "+stage, func(t *testing.T) { e.testKill(t, lab, stage) })
+			}
 		}
-		wg.Wait()
 		wantHealthy(t, lab, kubeadm.Fault{})
 	})
 	t.Run("decision", func(t *testing.T) { testDifferingBackup(t, lab) })
