@@ -20,7 +20,7 @@ func testRecovery(t *testing.T, lab *kubeadm.Lab) {
 	must(t, lab.Nodes[1].Await(t.Context(), localEtcdctl+"etcdctl endpoint health"))
 	t.Run("doctor suggests it", func(t *testing.T) {
 		const exitCritical = 2
-		firstStep := regexp.MustCompile(`\nFix +(1\. )?(.|\n {10,}[^\d ])*\(as\s+root\s+on\s+cp-1\).*\n( {10,}[^\d ].*\n)* +ktriage fix etcd-member-replace\n`)
+		firstStep := regexp.MustCompile(`\nFix +(1\. )?(.|\n {10,}[^\d ])*\(as\s+root\s+on\s+cp-1\).*\n( {10,}[^\d ].*\n)* +ktriage fix etcd-member-replace --cluster-id=\w+\n`)
 		if !firstStep.MatchString(ktriage(t, lab.Nodes[0], exitCritical, "doctor", "-v")) {
 			t.Error("the report does not lead to the recipe")
 		}
