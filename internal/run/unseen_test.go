@@ -150,14 +150,19 @@ func TestALostSourceEndsNoProblem(t *testing.T) {
 	below, _ := filepath.Glob(dir + "*/*.tar.gz")
 	files, random := slices.Concat(top, below), rand.New(rand.NewPCG(*lossSeed, 0))
 	random.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
-	for _, file := range files[:min(len(files), *lossCaptures)] {
+	tested := 0
+	for _, file := range files {
+		if tested == *lossCaptures {
+			break
+		}
 		name, random := strings.TrimSuffix(strings.TrimPrefix(file, dir), ".tar.gz"), rand.New(rand.NewPCG(*lossSeed, random.Uint64()))
 		t.Run(strings.ReplaceAll(name, "/", "-"), func(t *testing.T) {
 			rec := newStage(t, name).Recording
 			before := firstRun(t, rec)
 			if len(before.Problems) == 0 {
-				t.Skip("it has no problem")
+				return // another capture takes its place
 			}
+			tested++
 			some := func(losses []loss) []loss {
 				random.Shuffle(len(losses), func(i, j int) { losses[i], losses[j] = losses[j], losses[i] })
 				return losses[:min(len(losses), *lossesEach)]
