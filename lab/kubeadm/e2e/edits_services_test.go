@@ -34,7 +34,9 @@ func TestServiceReverts(t *testing.T) {
 	for _, f := range faults {
 		isHealed := t.Run(f.Name, func(t *testing.T) {
 			wantHealthy(t, lab, kubeadm.Fault{})
-			wantSame := remember(t, m, "cat "+dir+"*.yaml /etc/containerd/config.toml /etc/cni/net.d/*")
+			// A wrong runtime type is corrected and not removed, so its table stays.
+			const butRightType = ` | grep -vF -e 'containerd.runtimes.runc]' -e 'runtime_type = "io.containerd.runc.v2"'`
+			wantSame := remember(t, m, "cat "+dir+"*.yaml /etc/containerd/config.toml /etc/cni/net.d/*"+butRightType)
 			must(t, lab.Inject(t.Context(), f))
 			pasteRevert(t, lab)
 			wantSame()
