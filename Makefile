@@ -76,7 +76,7 @@ test-integration:
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
 test-race: CONCURRENT := ./collectors ./collectors/capture ./collectors/evidence ./collectors/live/... ./collectors/rounds \
-	./remediate/... ./internal/cli ./internal/live/sshnode ./internal/fix ./internal/report/publish/... ./internal/run ./internal/scheduling/pending
+	./remediate/... ./internal/cli ./internal/live/sshnode ./internal/fix ./internal/report/publish/... ./internal/run ./internal/analysis/pending
 test-race-long: CONCURRENT := ./internal/integration
 test-race test-race-long:
 	CGO_ENABLED=1 KTRIAGE_TEST_TIER=etcd,ssh $(GO) test $(TESTFLAGS) -race -short -timeout 30m $(CONCURRENT)
@@ -265,7 +265,7 @@ lint-long:
 ## Regenerate the table of upstream's default roles and bindings, through the Go module proxy.
 .PHONY: rbac-defaults
 rbac-defaults:
-	table=$$($(GO) run ./internal/dev/rbacgen) && echo "$$table" >internal/model/defaults/upstream.txt
+	table=$$($(GO) run ./internal/dev/rbacgen) && echo "$$table" >internal/analysis/defaults/upstream.txt
 
 ## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
 ## and the output and pictures shown in the docs. A changed picture of the HTML report needs Chromium.
@@ -292,8 +292,8 @@ scores: build
 ## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
 .PHONY: kubeadm-table
 kubeadm-table:
-	$(GO) test ./internal/model/kubeadm -run TestTable -update
-	$(GO) test ./internal/model/kubeadm -update
+	$(GO) test ./collectors/kubeadm -run TestTable -update
+	$(GO) test ./collectors/kubeadm -update
 
 ## Regenerate the table of the flags, feature gates and APIs of each release from upstream's source.
 ## Then test it against each Kubernetes on conda-forge and each etcd of the lab.

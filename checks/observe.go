@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // Observes sets the condition of this finding, in place of its check's.

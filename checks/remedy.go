@@ -11,7 +11,7 @@ type Remedy struct {
 	// marks name, {address} for that of the API server and {member} for the ID
 	// of the member of etcd that it is about. What is otherwise on k3s than on
 	// kubeadm's clusters, and nowhere to be seen on EKS, is a word that package
-	// internal/model/command writes: {logs kube-apiserver}.
+	// internal/analysis/command writes: {logs kube-apiserver}.
 	Command string
 	Risk    Risk
 	Recipe  string // the ktriage recipe that does it with guards, if there is one

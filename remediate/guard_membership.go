@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 // The guards of a membership change that depend on its earlier steps.

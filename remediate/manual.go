@@ -8,8 +8,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/kube/distro"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // An etcdctl writes the commands with which an operator can do a step by hand.

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 type replies = map[string]string

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed auth_failures.md

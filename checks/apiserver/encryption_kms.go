@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed encryption_kms.md

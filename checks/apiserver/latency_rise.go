@@ -11,9 +11,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 )
 
 //go:embed latency_rise.md

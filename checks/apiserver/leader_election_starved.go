@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed leader_election_starved.md

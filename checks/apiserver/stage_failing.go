@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 const blockingSource = "kube-apiserver --audit-webhook-mode"

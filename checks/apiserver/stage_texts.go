@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/budget"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // A stageText says how a finding about one stage of the API server is worded, and what to do about it.

@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/model/access"
-	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
 

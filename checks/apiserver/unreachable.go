@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/access"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed unreachable.md

@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/threshold"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed wait_latency.md

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/budget"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed webhook_latency_gap.md

@@ -18,8 +18,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/rollout"
+	"github.com/ktriage/ktriage/collectors/rollout"
 )
 
 //go:embed deployment_not_progressing.md

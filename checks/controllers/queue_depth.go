@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/budget"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed queue_depth.md

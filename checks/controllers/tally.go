@@ -5,7 +5,7 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 // A counter is one of a controller manager's that is good at zero.

@@ -13,9 +13,9 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed workload_failedcreate.md

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed no_leader.md

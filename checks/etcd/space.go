@@ -14,8 +14,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/model/sample"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -3,7 +3,7 @@ package etcd
 import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // memberRef names a member as the subject of a sentence.

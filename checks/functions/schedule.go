@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed schedule.md

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 )
 
 //go:embed cert_refused.md

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 // A cgroupLimit is the limits of a cgroup that a component is in, at both ends of the window.

@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/survivor"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 //go:embed etcd_no_leader.md

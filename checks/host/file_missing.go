@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 //go:embed file_missing.md

@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 

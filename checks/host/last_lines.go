@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 // A limitSource says what set the limit of a cgroup.

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 //go:embed memory_throttled.md

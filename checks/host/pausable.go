@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 

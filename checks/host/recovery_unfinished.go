@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 //go:embed recovery_unfinished.md

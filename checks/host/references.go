@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 )
 
 // setupOf returns the graph of a node's references, or reports why there is none. A worker has one if its files are known.

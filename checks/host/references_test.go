@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 )
 
 func TestTheRepairOfAFileLosesNothing(t *testing.T) {

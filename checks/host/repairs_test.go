@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
 )
 
 func TestARepairNeedsItsEvidence(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // DownNeeds are the facts that Down reads: those of the component, and of a

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 func TestAnUnreadAPIServerIsNotOK(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 func TestFights(t *testing.T) {

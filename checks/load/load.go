@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 // All lists the package's checks.

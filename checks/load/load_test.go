@@ -10,10 +10,10 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command/commandtest"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 func TestPatterns(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	clusterfacts "github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/load"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 //go:embed object_leak.md

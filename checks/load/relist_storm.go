@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 )
 
 //go:embed relist_storm.md

@@ -16,7 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"

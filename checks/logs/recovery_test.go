@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/evidence"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 type fileSet map[string]string

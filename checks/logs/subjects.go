@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/published"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"

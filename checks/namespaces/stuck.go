@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/namespaces"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed stuck.md

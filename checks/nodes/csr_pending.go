@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed csr_pending.md

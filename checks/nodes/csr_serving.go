@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // mostApproved is how many CSRs one command names. An operator cannot verify more at a time.

@@ -16,7 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks/logs"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/evidence"
-	"github.com/ktriage/ktriage/internal/parse/offline"
+	"github.com/ktriage/ktriage/collectors/offline"
 )
 
 // body would be a finding if it were searched.

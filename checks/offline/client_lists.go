@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/parse/audit"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 //go:embed client_lists.md

@@ -4,8 +4,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // fileRef names the snapshot or database file.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 )
 
 // mostAffected keeps the record of a healthy run small.

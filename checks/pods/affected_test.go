@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

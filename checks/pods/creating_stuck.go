@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed creating_stuck.md

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 )
 
 // mostCompared bounds the workloads among which an example is chosen.

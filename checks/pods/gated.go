@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/model/addon"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 )
 
 //go:embed gated.md

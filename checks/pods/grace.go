@@ -12,9 +12,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // graceOf is the grace period of the pod that has waited longest in a group.

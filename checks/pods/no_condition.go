@@ -16,8 +16,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed no_condition.md

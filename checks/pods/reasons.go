@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 )
 
 // severalPods is the subject of a finding whose target names a reason, and whose cause counts the pods.

@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 //go:embed sandbox_lost.md

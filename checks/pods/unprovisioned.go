@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/provisioner"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 )
 
 // unprovisioned reports the pods for which a node is chosen, and whose StorageClass's provisioner fails or is missing.

@@ -22,13 +22,13 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
-	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/identity"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 //go:embed unschedulable.md

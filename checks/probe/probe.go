@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 //go:embed *.md

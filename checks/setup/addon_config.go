@@ -16,11 +16,11 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/field"
-	"github.com/ktriage/ktriage/internal/model/defaults"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 

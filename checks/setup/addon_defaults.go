@@ -18,15 +18,15 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/rollout"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/defaults"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
-	"github.com/ktriage/ktriage/internal/model/rollout"
 	model "github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 //go:embed addon_defaults.md

@@ -7,11 +7,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/rollout"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/defaults"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/rollout"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 // memoryLimits records each container that is OOM-killed at a lower limit than it is known to need. The repair only raises that

@@ -7,10 +7,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/defaults"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/rollout"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/rollout"
 	model "github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 // stalledEdit records a recent edit of a workload whose rollout has not completed since. The edit may be of any field, such as

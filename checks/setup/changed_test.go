@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 )
 
 func TestTheSharedRepairLeavesOutWhatMayBeDeliberate(t *testing.T) {

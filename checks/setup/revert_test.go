@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 

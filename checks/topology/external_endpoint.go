@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 //go:embed external_endpoint.md

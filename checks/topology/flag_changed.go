@@ -12,12 +12,12 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // OfChange returns the finding of [FlagDrift] on a change, which the diagnosis may make the cause of a problem. It reports false

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 //go:embed flag_pair.md

@@ -14,9 +14,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/connection"
 	"github.com/ktriage/ktriage/collectors/routes"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // judgeNewConnections finds a dead backend from the load balancer's side alone, and reports whether there is one. It needs no

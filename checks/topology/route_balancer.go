@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/connection"
 	"github.com/ktriage/ktriage/collectors/routes"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // backends is what is known of the API servers past the load balancer.

@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/collectors/routes"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // table returns a node's filter table. Older captures have only the rules that drop.

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 //go:embed version_known_bad.md

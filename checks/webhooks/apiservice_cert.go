@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 )
 
 //go:embed apiservice_cert.md

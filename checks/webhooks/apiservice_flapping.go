@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/collectors/rollout"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/rollout"
 )
 
 //go:embed apiservice_flapping.md

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	ranking "github.com/ktriage/ktriage/internal/model/impact"
+	ranking "github.com/ktriage/ktriage/internal/analysis/impact"
 )
 
 //go:embed backend_missing.md

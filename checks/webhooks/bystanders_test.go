@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/checks/condition"
-	ranking "github.com/ktriage/ktriage/internal/model/impact"
+	ranking "github.com/ktriage/ktriage/internal/analysis/impact"
 )
 
 func TestAWorkingWebhookOfTheSameBackendIsNotNarrowed(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/lastwords"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // These stand for the steps of a finding where only the check is described.

@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 )
 
 //go:embed serving_cert.md

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // crashing reports the add-ons whose containers keep exiting, and returns their IDs. That does not settle as a

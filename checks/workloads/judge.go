@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/rollout"
+	"github.com/ktriage/ktriage/collectors/rollout"
 )
 
 // words are those of one kind of object.

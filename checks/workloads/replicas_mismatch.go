@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
-	"github.com/ktriage/ktriage/internal/model/rollout"
+	"github.com/ktriage/ktriage/collectors/rollout"
 )
 
 //go:embed replicas_mismatch.md

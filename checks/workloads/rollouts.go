@@ -13,10 +13,10 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/rollout"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/rollout"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // failingFor is how long a rollout may wait for a pod that crashes or cannot start, as when the pod needs another that is

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/rollout"
+	"github.com/ktriage/ktriage/collectors/rollout"
 )
 
 func TestAnOutdatedPodIsDeletedOnlyWhereThatHelps(t *testing.T) {

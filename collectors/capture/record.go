@@ -15,9 +15,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/kubeadm/stored"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 

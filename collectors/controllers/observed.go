@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // Patience is how long a controller may take to notice a change before that is

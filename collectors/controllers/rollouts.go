@@ -9,8 +9,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/rollout"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/rollout"
 )
 
 // Deployments are those of which fewer pods are available than may be.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // ComparedClaims are the UnboundClaims. Those for which nothing provisions a volume are

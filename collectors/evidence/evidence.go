@@ -13,12 +13,12 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/jsontree"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // Evidence is what was read of a set of files. It is a Source, and safe for

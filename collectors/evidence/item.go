@@ -13,9 +13,9 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/collectors/kubeadm/stored"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/model/activity"
-	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/parse/jsontree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/parse/offline"
+	"github.com/ktriage/ktriage/collectors/offline"
 )
 
 // A Part is evidence that was given by itself: a folder, an archive or a file.

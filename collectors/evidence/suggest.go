@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/kube/distro"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 

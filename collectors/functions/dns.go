@@ -12,8 +12,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 )
 
 // A Response is the body of a reply to a DNS query.

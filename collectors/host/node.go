@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A Role is a part of a control-plane node, by the name of its program.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 func TestABusyAPIServerGetsMoreTimeToDescribeItsLoad(t *testing.T) {

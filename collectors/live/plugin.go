@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/transport"
 
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // pluginRetry is how long the failure of a credential plugin stands. That is longer than a run, and lets a command such as top recover.

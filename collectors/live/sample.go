@@ -14,7 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/rights"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 // requestDumpEvery is the mean time between dumps of APF's requests, if the QPS limit allows it.

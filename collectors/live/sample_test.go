@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 func samplingSource(t *testing.T, h http.HandlerFunc) *Source {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
 	"github.com/ktriage/ktriage/internal/model/principal"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 // A Source asks a live cluster. It is safe for use by several goroutines.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/fit/fittest"
+	"github.com/ktriage/ktriage/internal/model/fit"
+	"github.com/ktriage/ktriage/internal/model/fit/fittest"
 )
 
 // TestPodsKeptAsOneAreJudgedAlike holds that it makes no difference to the model

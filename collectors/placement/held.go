@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // goneAfter is how long after its cordon a program without a pod counts as gone (a heuristic).

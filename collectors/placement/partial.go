@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // misleads reports whether a list from files lacks what the model would take for absent:

@@ -18,7 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/fit"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // Constraints are what a pod asks of a node, as far as its view shows: a

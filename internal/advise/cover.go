@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/place"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // mostObjects is how many objects a problem describes in place of a step.

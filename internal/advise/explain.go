@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
 // An Outcome says what became of a proposed repair.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 )
 
 func TestTheConfigurationOfAnInstalledPluginIsNoLeftover(t *testing.T) {

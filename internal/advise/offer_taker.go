@@ -12,9 +12,9 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/advise/annotate"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // offerTakerRelief puts the step against the taker of a resource first. It drops the looks at a node that the run has sampled.

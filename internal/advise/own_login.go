@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/certificates"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
 // withOwnLogin completes the first repair of the nodes' expired certificates, if that of the workstation has expired too.

@@ -8,12 +8,12 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
 	"github.com/ktriage/ktriage/internal/judge/owner"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/advise/situation"
-	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
 // proposeConfigEdit proposes to correct a component's configuration file, or the mount of its audit log. It reads the

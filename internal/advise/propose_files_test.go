@@ -11,11 +11,11 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 )
 
 // withFilesRestored returns the steps of a problem that has one of its own, in a run with some changed files.

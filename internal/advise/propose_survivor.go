@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
 // lostMemberData are the causes for which a member cannot return with its own data.

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // firstChoiceFor returns what to try before a step that gives up a protection, or "" for any other step.

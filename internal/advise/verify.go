@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/inventory"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/identity"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 )
 
 // Verification is the last step of a repair, before it is fitted to a run.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/events"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"

@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/exercise"

@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/fix/dialogue"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/outcome"
 	"github.com/ktriage/ktriage/internal/run"

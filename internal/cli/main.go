@@ -18,9 +18,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/model/access"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"

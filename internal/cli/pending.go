@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

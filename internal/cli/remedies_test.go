@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/remediate"
 )
 

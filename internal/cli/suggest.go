@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/config"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )

@@ -12,9 +12,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/gate"

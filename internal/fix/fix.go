@@ -8,11 +8,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/remediate/exercise"

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/advise/restore"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/session"
 	"github.com/ktriage/ktriage/remediate/txn"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report/view/revertview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/term"

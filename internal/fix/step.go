@@ -9,10 +9,10 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/session"

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

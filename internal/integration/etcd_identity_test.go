@@ -15,8 +15,8 @@ import (
 	certutil "k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/cli"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 )
 
 // storeCluster writes what identifies a cluster, as the API server does, and returns the cluster's CA.

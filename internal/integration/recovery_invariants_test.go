@@ -8,8 +8,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/cli"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // TestReplaceJoinsNoStoreThatLacksLocalWrites restarts one member alone and empty, then lets it write until only its

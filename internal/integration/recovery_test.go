@@ -21,8 +21,8 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/cli"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 func succeed(t *testing.T, err error) {

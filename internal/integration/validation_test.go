@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/model/command/commandtest"
+	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 )
 
 func TestAMessageAboutAnAddressIsAboutItsNode(t *testing.T) {

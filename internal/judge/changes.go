@@ -8,9 +8,9 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/topology"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // listChanges adds the settings and files that were changed after their node was set up. While nothing fails or waits, it adds only the broken ones.

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	setupchecks "github.com/ktriage/ktriage/checks/setup"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

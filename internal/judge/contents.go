@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 )
 
 // explainSpace adds to the findings about etcd's space what holds it, and the remedies that free the most.

@@ -8,10 +8,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/inventory"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
-	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
 // credentialDrifts returns the faulty certificates, kubeconfigs and keys of the kubeadm nodes, if anything is wrong.

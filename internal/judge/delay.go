@@ -6,8 +6,8 @@ import (
 	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // locateDelay weighs the findings about load and latency against where the requests' time goes. One of several viewpoints

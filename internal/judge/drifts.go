@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 )
 
 // listDrifts lists what differs from a good state: settings first, then files and credentials.

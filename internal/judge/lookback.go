@@ -8,9 +8,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/lookback"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A LookBack describes what a run knows of the time before its window.

@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
 	"github.com/ktriage/ktriage/internal/judge/owner"
-	"github.com/ktriage/ktriage/internal/model/operator"
 )
 
 // askOwners looks for the reason of each problem in the log and the workload of what is responsible for it.

@@ -7,9 +7,9 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
 // KubeadmNodes returns the credentials of each kubeadm node that a viewpoint has read.

@@ -7,9 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // nodeWideFaults are the marks of faults that stop a function for every pod of a node.

@@ -8,7 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
-	"github.com/ktriage/ktriage/internal/model/impact"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 )
 
 func TestAFaultOnEverySchedulableNodeIsCritical(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 func TestAWindowReplacesAnotherViewsCountsSinceStartup(t *testing.T) {

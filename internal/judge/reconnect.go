@@ -7,9 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // reconnectWithin is how long after the start of the API server a scheduler can lack its Lease. It stands for election only when

@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // blameServer reports a certificate that several components reject as the fault of the API server that presents it.

@@ -5,11 +5,11 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // LastHealthy returns the newest record that a viewpoint was given, or nil.

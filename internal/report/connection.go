@@ -1,6 +1,6 @@
 package report
 
-import "github.com/ktriage/ktriage/internal/model/command"
+import "github.com/ktriage/ktriage/internal/analysis/command"
 
 // connect adds the run's flags to the commands in the report's hints.
 func (r *Report) connect(c command.Connection) {

@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // nodeLocal lists the kinds of subjects that exist once per node.

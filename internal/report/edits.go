@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 )
 
 const (

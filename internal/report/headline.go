@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/model/subject"
 )
 
 // AtTheTime introduces a cause that is over. Causes are always worded in the present tense.

@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )

@@ -7,9 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 var impactLabels = map[impact.Level]string{

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // A LookBack describes what a run knows of the time before its window.

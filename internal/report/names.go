@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 )
 
 // TargetName names a target for a reader, where no finding gives its subject.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // A Plan is a repair that ktriage fix can apply.

@@ -3,9 +3,9 @@ package report
 import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"slices"
 )
 

@@ -6,13 +6,13 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
-	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/impact"
-	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 

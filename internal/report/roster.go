@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 )
 
 // A roster is the entities of a run.

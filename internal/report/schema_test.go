@@ -16,9 +16,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -98,7 +98,7 @@ func schema(t *testing.T, closed bool) []byte {
 	}
 	// Comments are looked for below the working directory only.
 	t.Chdir("../..")
-	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge", "internal/model/function", "internal/model/origin", "internal/model/lookback", "internal/model/identity", "checks", "collectors"} {
+	for _, dir := range []string{"internal/report", "internal/report/vitals", "internal/judge", "internal/model/function", "internal/analysis/origin", "internal/analysis/lookback", "internal/analysis/identity", "checks", "collectors"} {
 		if err := r.AddGoComments("github.com/ktriage/ktriage", "./"+dir, jsonschema.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/judge"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // auditLog runs the audit checks on the log of the local node's API server.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/parse/audit"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // nodeWith is a node that has nothing but an audit log.

@@ -7,7 +7,7 @@ import (
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/keyspace"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 )
 

@@ -4,9 +4,9 @@ import (
 	"io"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/model/access"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 )
 
 // A History is a source that can answer for an earlier window.

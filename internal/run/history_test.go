@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 )
 
 // storedReadings is a Prometheus that has readings for one scrape URL, and fails for all others.

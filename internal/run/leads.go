@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/model/activity"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

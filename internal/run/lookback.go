@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

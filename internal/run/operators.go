@@ -9,9 +9,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/owner"
-	"github.com/ktriage/ktriage/internal/model/operator"
 )
 
 // operatorsTimeout is longer than followUpTimeout, because three requests wait for one another: workloads, pods and log.

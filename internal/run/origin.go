@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/live/prober"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/lookback"
 )
 
 // A prefetch reads the logs of the first sample's suspects while the window runs. It is filled before the follow-up begins.

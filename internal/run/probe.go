@@ -16,8 +16,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/prober"
-	"github.com/ktriage/ktriage/internal/model/canary"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 )
 
 // A Revert is a change that a diagnosis found, with the edit that takes it back.

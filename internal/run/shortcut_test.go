@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	problemid "github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	problemid "github.com/ktriage/ktriage/internal/model/identity"
 )
 
 // evaluateEarly replays a recording as a run that may finish early, and reports whether it did; if not, the result is of no use.

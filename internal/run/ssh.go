@@ -25,9 +25,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/model/healthy"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 )
 
 // steadyLead is the time for the requests that come before a watch.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load/sample"
+	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
 // trickling plays a stage whose ConfigMaps have been updated once a second for an hour, on the clock of a synctest bubble.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/secretfree"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/parse/secretfree"
 )
 
 // A textStore is a directory with the content of the configuration files that the local records list, named by their digests.

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
-	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 )
 
 func TestARecordListsOnlyTheFilesThatAreStored(t *testing.T) {

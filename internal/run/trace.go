@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/advise/annotate"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/trace"
-	"github.com/ktriage/ktriage/internal/model/origin"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // origins traces each problem to the configuration behind it, which decides the steps for Pending pods.

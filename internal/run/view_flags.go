@@ -2,7 +2,7 @@ package run
 
 import (
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // Route returns the ways into the cluster that the operator has allowed.

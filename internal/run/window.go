@@ -7,9 +7,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
-	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

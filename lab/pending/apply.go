@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/scheduling/podedit"
+	"github.com/ktriage/ktriage/internal/analysis/podedit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	storagev1 "k8s.io/api/storage/v1"

@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/checks/webhooks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/dev/testport"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"

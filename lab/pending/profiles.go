@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	kubescheduler "k8s.io/kube-scheduler/config/v1"

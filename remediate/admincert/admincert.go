@@ -21,7 +21,7 @@ import (
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/ktriage/ktriage/internal/model/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

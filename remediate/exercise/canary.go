@@ -11,8 +11,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/prober"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // stagePatience is for one stage of the canary, which takes a second or two on a healthy cluster.

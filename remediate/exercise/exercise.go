@@ -24,7 +24,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

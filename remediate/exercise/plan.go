@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )

@@ -15,8 +15,8 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/remediate/kubeletcert"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

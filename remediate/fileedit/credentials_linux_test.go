@@ -19,10 +19,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 )
 
 // A pkiRig is a node with kubeadm's certificates. The mock API server has a certificate of its own, so the kubeconfigs stay

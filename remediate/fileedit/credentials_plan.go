@@ -15,11 +15,11 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/live/trusted"
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

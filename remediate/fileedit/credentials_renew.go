@@ -7,8 +7,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 

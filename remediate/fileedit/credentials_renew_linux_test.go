@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 )
 
 var renewal = &edit.File{Kind: edit.Credentials, Changes: []edit.Change{{Op: edit.Renew}}}

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
-	"github.com/ktriage/ktriage/internal/model/pki"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

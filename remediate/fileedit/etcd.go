@@ -17,9 +17,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

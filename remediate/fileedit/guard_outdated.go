@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/safety"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
-	"github.com/ktriage/ktriage/internal/model/restore"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/live/unusedpath"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
-	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

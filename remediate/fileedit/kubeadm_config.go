@@ -14,10 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/edit/kubeadmconfig"
-	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	writer "github.com/ktriage/ktriage/remediate/live"

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
-	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/live/unusedpath"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
-	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

@@ -9,15 +9,15 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/putback"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/live/trusted"
-	"github.com/ktriage/ktriage/internal/model/putback"
-	"github.com/ktriage/ktriage/internal/model/restore"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

@@ -12,8 +12,8 @@ import (
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/model/restore"
 )
 
 // findMirror looks up what a static pod last ran with. The runtime cannot tell, because the kubelet soon removes the

@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	"github.com/ktriage/ktriage/remediate/nodeunit"

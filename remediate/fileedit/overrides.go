@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"

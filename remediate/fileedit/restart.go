@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/live/cri"
-	"github.com/ktriage/ktriage/internal/model/program"
 )
 
 // stopGraceSeconds is how long a container gets to stop.

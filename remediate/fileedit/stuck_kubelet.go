@@ -15,10 +15,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/cri"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 )
 
 // A kubelet that has not reached the API server since it started stops no pod, so it does not replace a static pod whose

@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/live/kubeapi"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/remediate/live"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 )
 
 // StoredCluster returns the cluster that the node's etcd holds. Of several, it prefers the wanted one.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/kube/distro"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 )
 
 // A Node is what a machine's own files say about its cluster.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"

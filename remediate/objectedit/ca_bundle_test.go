@@ -10,7 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 )
 
 func chainOf(t *testing.T, p pkitest.Pair) certificates.Chain {

@@ -14,9 +14,9 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
-	"github.com/ktriage/ktriage/internal/model/canary"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	writer "github.com/ktriage/ktriage/remediate/live"

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	writer "github.com/ktriage/ktriage/remediate/live"
 	"github.com/ktriage/ktriage/remediate/txn"
 )

@@ -11,7 +11,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/ktriage/ktriage/internal/model/addon"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 func TestAnOlderImageIsARiskUnlessTheNewerNeverStarted(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/prober"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 const proxy = "/apis/apps/v1/namespaces/shop/daemonsets/proxy"

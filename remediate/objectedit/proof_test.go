@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 func TestWhatACompleteRolloutProves(t *testing.T) {

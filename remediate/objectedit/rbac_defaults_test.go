@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/defaults"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/defaults"
 )
 
 // An rbacState is the default RBAC policy of a cluster, and the roles and bindings that it has.

@@ -5,7 +5,7 @@ import (
 	"path"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 // loadUnfinished gives the server a release's journal and objects, as they were when the verification of an edit began.

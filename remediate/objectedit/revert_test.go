@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 func (s *server) revert(resource, name string, changes ...edit.Change) error {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 )
 
 // planExpired plans the renewal for Deployment web, which serves an expired certificate from Secret db.

@@ -17,8 +17,8 @@ import (
 	"sync"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/secretfree"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
-	"github.com/ktriage/ktriage/internal/parse/secretfree"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"

@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 

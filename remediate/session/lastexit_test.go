@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 func TestOnlyAnExitThatNewDataWouldNotPreventIsAnObstacle(t *testing.T) {

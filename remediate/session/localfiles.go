@@ -12,10 +12,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )

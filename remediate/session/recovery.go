@@ -14,8 +14,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )

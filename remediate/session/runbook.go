@@ -11,9 +11,9 @@ import (
 
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/restore"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
 	"github.com/ktriage/ktriage/internal/live/etcdnode"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // Runbook verifies a snapshot against this node's cluster and plans its restore.

@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/clusterid"
 	"github.com/ktriage/ktriage/remediate"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/load"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // mostRemoved is how many finalizers an operator can still judge at once.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 func TestRemovalIsSuggestedOnlyForOthersFinalizers(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/namespaces"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/addon"
 )
 
 // rejectedPod is in the error of Pod Security admission. Source: k8s.io/pod-security-admission, admission/admission.go.

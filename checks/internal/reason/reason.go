@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // Remedies replaces the restore of an unnamed snapshot among some remedies with that of a surviving member's own data.

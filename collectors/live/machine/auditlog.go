@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 const (

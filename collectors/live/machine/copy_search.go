@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 const (

@@ -13,10 +13,10 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/live/trusted"
-	"github.com/ktriage/ktriage/internal/model/program"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // mayHoldManifests leaves out the manifests that kubeadm has prepared for an upgrade, which may never have run.

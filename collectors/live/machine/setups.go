@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/kube/etcdconf"
-	"github.com/ktriage/ktriage/internal/model/program"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/systemd"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/model/activity"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 )
 
 // A Config says which machine is read.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/live/trusted"
-	"github.com/ktriage/ktriage/internal/model/pki"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 // The places of the journal, and of those who write its lines, or their own, to

@@ -13,12 +13,12 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/restore"
+	"github.com/ktriage/ktriage/internal/analysis/secretfree"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/unusedpath"
-	"github.com/ktriage/ktriage/internal/model/restore"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/parse/secretfree"
 	"github.com/ktriage/ktriage/internal/parse/syntaxfix"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 )
 
 const (

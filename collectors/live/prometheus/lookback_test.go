@@ -13,7 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 )
 
 // A past is one series of a range query, as a function of a scrape's age in seconds. 0 stands for no value.

@@ -11,13 +11,13 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/judge/trace"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/identity"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // These values are attached to the findings about pods that do not start.

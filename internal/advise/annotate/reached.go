@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks/apiserver"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/judge"
-	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // rewordReached corrects a view that takes an etcd member or API server for down, if it has responded to another view.

@@ -5,12 +5,12 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // nameEditedFiles gives the error of a service the file and the unit that were edited just before it began.

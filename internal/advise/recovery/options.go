@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // An Option is one way on after a refusal.

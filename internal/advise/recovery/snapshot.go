@@ -2,8 +2,8 @@ package recovery
 
 import (
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 )
 
 // A Bound says which data on a node a snapshot may replace without the operator's consent. The runbook

@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A state is how a member is broken.

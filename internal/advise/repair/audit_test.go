@@ -8,8 +8,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 func TestABlockingAuditWebhookIsMadeToBatchOnEveryReplica(t *testing.T) {

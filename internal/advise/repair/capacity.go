@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/pki"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 )
 
 // olderCapture returns the plan for a node of which only the files in its flags are known, and that has lost one of them.

@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // Edit returns the remedy that changes a setting of a working program on some nodes. It has no command if the change is zero, or

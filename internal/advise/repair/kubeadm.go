@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 )
 
 const etc = "/etc/kubernetes/"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/pki/pkitest"
+	"github.com/ktriage/ktriage/internal/analysis/pki/pkitest"
 )
 
 func TestOnlyAStrayServerIsReplacedByTheLocalOne(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 // Manifest returns the edit that repairs a finding about a static pod, if one is known. It covers the replicas that

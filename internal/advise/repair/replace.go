@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/putback"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/putback"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 )
 
 // Replace returns the remedy that repairs a file from its good version.

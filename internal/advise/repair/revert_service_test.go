@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	record "github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/command"
-	record "github.com/ktriage/ktriage/internal/model/healthy"
 )
 
 // This file turns a changed setting into the edit that restores it. Each function returns nil if it would have to guess.

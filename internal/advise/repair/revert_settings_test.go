@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 )
 
 // flagsOf returns the changes of an edit as flags, also if its command is ktriage fix revert.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/drift/baseline"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 const (

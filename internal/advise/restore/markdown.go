@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A node is a directory in which the scripts run with stand-ins, for which a database is a file that

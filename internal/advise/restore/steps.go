@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A step is finished on all of its nodes before the next begins. Its scripts have @NAME@ for the values of Runbook.script.

@@ -7,9 +7,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // WithAlarmDisarmed completes the revert of a setting that has made etcd raise NOSPACE, such as a quota that was too small.

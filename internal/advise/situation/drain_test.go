@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/program"
 )
 
 func TestWhichEditsOfTheKubeletNeedADrainedNode(t *testing.T) {

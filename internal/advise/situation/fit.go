@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/model/advice"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
 // Refusals say which proposals did not become steps, and why.

@@ -9,8 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/advice"
 )
 
 // keepSettings is added where the run cannot see which flags a regenerated manifest would lose.

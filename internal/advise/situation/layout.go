@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 )
 
 // addNodeLayout replaces the distribution's defaults by what was observed on the node that the commands are about.

@@ -17,11 +17,11 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/kube/etcdconf"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/entity"
 )
 
 // place describes where the commands for a finding will be run.

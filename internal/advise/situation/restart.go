@@ -9,10 +9,10 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/program"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 )
 
 // survivesRestart returns the preconditions of a step that restarts a process whose files broke after it had loaded them.

@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 func TestARestartNamesWhatElseRestarts(t *testing.T) {

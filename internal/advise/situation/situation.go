@@ -30,9 +30,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/advise/repair"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 )
 
 // A Run is what a run knows from the viewpoint that commands are written for.

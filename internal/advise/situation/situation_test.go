@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 func TestOnlyWhatIsOfUseIsOffered(t *testing.T) {

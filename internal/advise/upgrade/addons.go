@@ -11,11 +11,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/graph"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/defaults"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
-	"github.com/ktriage/ktriage/internal/model/setup/graph"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 

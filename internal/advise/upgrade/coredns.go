@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/defaults"
 )
 
 const ignoreCoreDNSErrors = "--ignore-preflight-errors=CoreDNSUnsupportedPlugins,CoreDNSMigration"

@@ -9,11 +9,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // An overwrite is settings of a program that differ from what kubeadm will write.

@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/defaults"
 )
 
 // A gateSet is the feature gates of one command line or configuration file.

@@ -10,10 +10,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 // stored takes the place of a node for a setting in kubeadm's ConfigMaps. It sorts first.

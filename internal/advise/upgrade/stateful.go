@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // oidcFlags decide which of an issuer's tokens are accepted, and as whom.

@@ -15,10 +15,10 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/sibling"
 )
 
 // A Run is a finished diagnosis.

@@ -10,9 +10,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // KnownFacts returns the facts that a user's rule can read: those of the built-in

@@ -6,12 +6,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/trace"
 	"github.com/ktriage/ktriage/internal/model/activity"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/certs"
 	"github.com/ktriage/ktriage/internal/report/vitals"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // ForChecks returns the permissions that the checks and every report need.

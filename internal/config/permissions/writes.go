@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/rights"
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 // Writing is what a run writes, each by a flag of its own.

@@ -11,7 +11,7 @@ import (
 )
 
 // typedStages get their steps as values, so they have no reason to read a command line.
-var typedStages = []string{"internal/advise", "internal/model/advice", "internal/report", "internal/fix", "remediate"}
+var typedStages = []string{"internal/advise", "internal/analysis/advice", "internal/report", "internal/fix", "remediate"}
 
 // commandReaders are the packages that parse a command line, and readingCalls the functions of this module that do.
 var (

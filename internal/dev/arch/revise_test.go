@@ -34,7 +34,7 @@ func statusWrites(t *testing.T, c proseChecker, path string, files ...*ast.File)
 					}
 				}
 			case *ast.Ident:
-				if f, ok := info.Uses[n].(*types.Func); ok && f.FullName() == module+"/internal/model/timeline.SetCourse" {
+				if f, ok := info.Uses[n].(*types.Func); ok && f.FullName() == module+"/internal/analysis/timeline.SetCourse" {
 					out = append(out, c.fset.Position(n.Pos()))
 				}
 			}

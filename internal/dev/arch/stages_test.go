@@ -13,8 +13,8 @@ var stages = []struct {
 }{
 	{"collect and model", []string{
 		"checks/.", "checks/condition", "checks/effect", // the types of checks, findings and remedies
-		"collectors", "internal/parse", "internal/kube", "internal/model", "internal/drift",
-		"internal/edit", "internal/live", "internal/ui", "internal/fit", "internal/scheduling",
+		"collectors", "internal/parse", "internal/kube", "internal/model", "internal/analysis/drift",
+		"internal/edit", "internal/live", "internal/ui", "internal/model/fit", "internal/scheduling",
 	}},
 	{"check", []string{"checks"}},
 	{"judge", []string{"internal/judge"}},

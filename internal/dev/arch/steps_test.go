@@ -17,7 +17,7 @@ var checkPackages = []string{"checks", "internal/config", "internal/parse/interp
 
 // plannerPackages may write a remedy, but not change those of a finding. Package pending has the changes that ktriage
 // pending proposes.
-var plannerPackages = []string{"internal/advise", "internal/scheduling/pending"}
+var plannerPackages = []string{"internal/advise", "internal/analysis/pending"}
 
 // stepWrites returns where files change the remedies of a finding, or write a remedy outside the planner.
 func stepWrites(t *testing.T, c proseChecker, path string, files ...*ast.File) []token.Position {
@@ -119,7 +119,7 @@ func TestThePlannerKnowsAChangeOnlyAsADrift(t *testing.T) {
 	comparing := []string{"internal/advise/annotate", "internal/advise/upgrade"}
 	for _, p := range list(t, "./internal/advise/...") {
 		for _, imported := range p.Imports {
-			isComparison := under(imported, []string{"internal/model/sibling", "internal/model/filecopy"})
+			isComparison := under(imported, []string{"internal/analysis/sibling", "internal/analysis/filecopy"})
 			if isComparison && !under(p.ImportPath, comparing) {
 				t.Errorf("%s imports %s; read a drift.Drift instead", p.ImportPath, imported)
 			}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 

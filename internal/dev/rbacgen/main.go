@@ -1,4 +1,4 @@
-// Command rbacgen prints internal/model/defaults/upstream.txt, from the source of each minor version's first release.
+// Command rbacgen prints internal/analysis/defaults/upstream.txt, from the source of each minor version's first release.
 package main
 
 import (

@@ -14,8 +14,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/splice"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 

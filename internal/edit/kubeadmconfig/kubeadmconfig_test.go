@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
 )
 
 const manifest = `apiVersion: v1

@@ -12,13 +12,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/collectors/kubeadm/stored"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
-	"github.com/ktriage/ktriage/internal/model/kubeadm"
-	"github.com/ktriage/ktriage/internal/model/kubeadm/stored"
 )
 
 // sections has the part of the ClusterConfiguration for each of kubeadm's static pods.

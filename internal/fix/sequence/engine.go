@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // A Preview is what a step would do now.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/model/command"
 )
 
 // An Operator follows a plan while it runs.

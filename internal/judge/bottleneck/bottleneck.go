@@ -37,10 +37,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/budget"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // Heuristics, in seconds where they are times.

@@ -11,7 +11,7 @@ import (
 	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 func warning(component collectors.Component, node string, kind c.Kind) *checks.Verdict {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // A delay is the requests whose cause is sought, with the place in which a branch looks for it.

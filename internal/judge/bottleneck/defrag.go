@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // defragmenting returns the members that were defragmented in the window, if the API server waits for one of them.

@@ -7,7 +7,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 func inDisk(b budget.Budget) float64 {

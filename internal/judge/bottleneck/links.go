@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 // mayPause reports whether a member's own work has become slow too, while only its own probes say that the network is.

@@ -13,7 +13,7 @@ import (
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
 

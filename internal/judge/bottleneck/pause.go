@@ -7,9 +7,9 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // stallingShortages returns what takes the CPU or memory of a node whose etcd or API server pauses, or does not respond in time.

@@ -8,9 +8,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	apichecks "github.com/ktriage/ktriage/checks/apiserver"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
 

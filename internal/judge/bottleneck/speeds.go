@@ -3,8 +3,8 @@ package bottleneck
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/judge/ending"
-	"github.com/ktriage/ktriage/internal/model/budget"
 )
 
 // endEarlier ends the earlier delays and timeouts that the window's requests rule out.

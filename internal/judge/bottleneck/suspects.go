@@ -8,7 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 // A suspect is something that can hold up requests.

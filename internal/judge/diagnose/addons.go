@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 var (

@@ -6,10 +6,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/assess"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // A Diagnosis is the outcome of a run. Every finding is in Problems, Unknown or Rest.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"

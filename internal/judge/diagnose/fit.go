@@ -6,8 +6,8 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

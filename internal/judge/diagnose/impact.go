@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/model/function"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // weigh sets the impact of a problem, and by that the severity of its findings.

@@ -5,7 +5,7 @@ import (
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/connection"
-	"github.com/ktriage/ktriage/internal/model/timeline"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 // model is the table of causes and effects. A row has the causes, the effects,

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/setup"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

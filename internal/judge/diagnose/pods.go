@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/entity/subject"
+	"github.com/ktriage/ktriage/internal/model/subject"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 

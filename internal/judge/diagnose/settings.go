@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/judge/assess"
-	"github.com/ktriage/ktriage/internal/model/addon"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 )
 
 func TestOneCauseIsOneProblem(t *testing.T) {

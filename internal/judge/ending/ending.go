@@ -7,9 +7,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/impact"
 )
 
 // Evidence is what a run knows beside its findings.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // Speeds say which requests were fast in the window. Each method is about one node, or about all if the node is "".

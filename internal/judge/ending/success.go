@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/timeline"
 )
 
 // isStoppedFunction matches a dated message that is not expected back.

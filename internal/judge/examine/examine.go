@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/program"
+	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"

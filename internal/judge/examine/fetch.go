@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/events"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // A resource is one that [summarize] describes. Those that are not small are only read by name.

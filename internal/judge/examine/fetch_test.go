@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // listSource answers a list by its URL, and forbids the others.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/place"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"

@@ -6,10 +6,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
-	"github.com/ktriage/ktriage/internal/model/filecopy"
 )
 
 func TestAMissingCNIFileExplainsANodeWithoutANetwork(t *testing.T) {

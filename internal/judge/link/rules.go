@@ -2,7 +2,7 @@ package link
 
 import (
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/drift"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 )
 
 var rules = map[Purpose]rule{

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/model/addon"
-	"github.com/ktriage/ktriage/internal/model/operator"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
 )
 
 // A Controller is an examined workload, with what it means for a finding.

@@ -8,8 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/leases"
-	"github.com/ktriage/ktriage/internal/model/addon"
-	"github.com/ktriage/ktriage/internal/model/operator"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
 )
 
 // leadOfProvisioner prefers the Lease that is named after the provisioner, because that names its pod.

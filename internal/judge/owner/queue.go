@@ -9,8 +9,8 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
 	"github.com/ktriage/ktriage/internal/judge/revise"
-	"github.com/ktriage/ktriage/internal/model/operator"
 )
 
 // gatedCheck reports the pods that have scheduling gates.

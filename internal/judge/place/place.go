@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/entity"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 )
 
 // A Place is a set of entities. An empty field matches any value.

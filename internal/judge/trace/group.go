@@ -12,12 +12,12 @@ import (
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/drift"
-	"github.com/ktriage/ktriage/internal/fit"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // Table advises every group.

@@ -3,7 +3,7 @@ package trace
 import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 )
 
 type kind struct{ apiVersion, name string }

@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 )
 
 const maxMutators = 3

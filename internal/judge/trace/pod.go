@@ -12,12 +12,12 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/operator"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/operator"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/analysis/podedit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
-	"github.com/ktriage/ktriage/internal/scheduling/podedit"
 )
 
 // An admitted pod is compared with what its author wrote.

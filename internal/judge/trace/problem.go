@@ -14,13 +14,13 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/entity"
-	"github.com/ktriage/ktriage/internal/model/identity"
-	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/model/trait"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // Problem returns the origins of a problem's cause. Its symptoms only date it.

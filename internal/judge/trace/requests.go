@@ -9,8 +9,8 @@ import (
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // requests traces what admission added to the pod's requests, if the pod would fit without it.

@@ -14,11 +14,11 @@ import (
 	resourcehelper "k8s.io/component-helpers/resource"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/origin"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
-	"github.com/ktriage/ktriage/internal/scheduling/podedit"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // A rollout is the change of a Deployment's template that brought what blocks a pod.

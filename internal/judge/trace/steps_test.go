@@ -12,10 +12,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/model/advice"
-	"github.com/ktriage/ktriage/internal/model/command"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // A scene is a cluster as YAML objects by the URL that lists them. It always has a tainted control-plane node.

@@ -27,10 +27,10 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/origin"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 var now = time.Date(2026, 12, 25, 4, 57, 0, 0, time.UTC)

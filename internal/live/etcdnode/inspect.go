@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
-	"github.com/ktriage/ktriage/internal/model/staticetcd/unfinished"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A Root is where the node's root directory is mounted; empty on the node itself.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 const manifest = `{apiVersion: v1, kind: Pod, metadata: {name: etcd}, spec: {

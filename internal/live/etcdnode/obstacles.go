@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/staticetcd"
+	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 )
 
 // obstacles lists the faults of the node that new data would not fix.

@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/kubeapi"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // A client makes JSON requests to the API server.

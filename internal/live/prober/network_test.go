@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 func TestTheKubeletConnectsToANewService(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/neterr"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // Nothing listens in a pause container, so the most that a connection can get is a refusal. For podPort it comes from

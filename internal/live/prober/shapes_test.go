@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ktriage/ktriage/internal/model/canary"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 )
 
 func TestACanaryThatCouldDisturbIsNotCreated(t *testing.T) {

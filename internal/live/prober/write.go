@@ -12,9 +12,9 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/kubeapi"
 	"github.com/ktriage/ktriage/internal/live/neterr"
-	"github.com/ktriage/ktriage/internal/model/canary"
 )
 
 // create stores one of the canary's objects.

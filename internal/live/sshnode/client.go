@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // hopOptions are for every connection, including those to jump hosts.

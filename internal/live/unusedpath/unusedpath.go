@@ -7,8 +7,8 @@ import (
 	"path"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/model/filesettings"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/advice"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/impact"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 )

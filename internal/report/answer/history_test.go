@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/healthy"
-	"github.com/ktriage/ktriage/internal/model/origin"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/report"
 	rt "github.com/ktriage/ktriage/internal/report/reporttest"
 )

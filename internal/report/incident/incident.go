@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/identity"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/identity"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/report"
 )
 

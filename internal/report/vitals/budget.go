@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
 // BudgetSuffix ends the names of the vitals that are parts of a mean latency.

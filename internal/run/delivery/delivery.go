@@ -18,7 +18,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/model/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/model/lookback"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 	"github.com/ktriage/ktriage/internal/report"
 	rt "github.com/ktriage/ktriage/internal/report/reporttest"
 	"github.com/ktriage/ktriage/internal/run"

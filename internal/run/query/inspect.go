@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/ktriage/ktriage/collectors/capture"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/report/view/captureview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"

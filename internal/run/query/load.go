@@ -9,9 +9,9 @@ import (
 	files "github.com/ktriage/ktriage/checks/offline"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/collectors/offline"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/parse/audit"
-	"github.com/ktriage/ktriage/internal/parse/offline"
 	"github.com/ktriage/ktriage/internal/report/view/loadview"
 	"github.com/ktriage/ktriage/internal/run"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/lookback"
 	"github.com/ktriage/ktriage/internal/model/chrono"
-	"github.com/ktriage/ktriage/internal/model/lookback"
 )
 
 // The facts of the cheap rounds.

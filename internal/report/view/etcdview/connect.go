@@ -1,7 +1,7 @@
 package etcdview
 
 import (
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
 // ConnectGaps adds the connection flags to the commands in the gaps' remedies.

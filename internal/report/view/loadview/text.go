@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/load"
+	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 

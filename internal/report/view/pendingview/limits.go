@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/report/view/part"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/pods"
-	"github.com/ktriage/ktriage/internal/fit"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 

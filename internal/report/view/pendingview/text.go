@@ -10,9 +10,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report/view/part"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 

@@ -15,9 +15,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/analysis/pending/pendingtest"
 	"github.com/ktriage/ktriage/internal/report/view/pendingview"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
-	"github.com/ktriage/ktriage/internal/scheduling/pending/pendingtest"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 

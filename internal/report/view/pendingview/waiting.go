@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/scheduling/pending"
 )
 
 // passing is for how long a pod may be on its way without a word in a report: any

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/model/command"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )

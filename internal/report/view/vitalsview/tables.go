@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/model/budget"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"

@@ -1,0 +1,84 @@
+package advice
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
+)
+
+// Cover extends the repairs of one node to another that has the same problem, given that node's own steps. A repair
+// that is the same there gains the node. A different edit follows the first one.
+func Cover(at command.Place, steps, others []Step) []Step {
+	steps = slices.Clone(steps)
+	for _, o := range slices.DeleteFunc(slices.Clone(others), func(o Step) bool { return !o.repeatable() }) {
+		if i := slices.IndexFunc(steps, o.sameElsewhere); i >= 0 {
+			s := &steps[i]
+			s.Place.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Nodes, o.Place.Nodes))))
+			s.Cost.Confined = s.Cost.Confined && o.Cost.Confined
+			s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, o.Cost.Restarts), cmp.Or(s.Cost.GivesUp, o.Cost.GivesUp)
+			s.reach(at)
+		} else if i := slices.IndexFunc(steps, Step.editsFile); i >= 0 && o.editsFile() && !slices.Contains(steps[i].Place.Nodes, o.Place.Nodes[0]) {
+			o.Then = true
+			steps = slices.Insert(steps, i+1, o)
+		}
+	}
+	return steps
+}
+
+// repeatable reports whether a step repairs a named node by itself. A change of etcd's membership never does: it is
+// planned for one member, and makes the others' plans stale.
+func (s Step) repeatable() bool {
+	local := slices.Contains([]effect.Kind{"", effect.EditManifest, effect.RestartMember, effect.StartPods}, s.Line.Effect)
+	return local && s.Role == checks.Repair && s.Risk != checks.Dangerous && s.Place.Kind == effect.Node && len(s.Place.Nodes) > 0
+}
+
+func (s Step) sameElsewhere(o Step) bool {
+	same := s.Line.Text == o.Line.Text
+	if s.nodeEdit() != nil && o.nodeEdit() != nil {
+		same = slices.Equal(s.nodeEdit().Args(), o.nodeEdit().Args())
+	}
+	return same && o.repeatable() && s.What == o.What && slices.Equal(s.Needs, o.Needs)
+}
+
+func (s Step) editsFile() bool {
+	_, ok := s.Action.(*edit.File)
+	return ok
+}
+
+// nodeEdit returns the edit that the step's command makes on a node, or nil.
+func (s Step) nodeEdit() *edit.File {
+	file, _ := s.Action.(*edit.File)
+	return cmp.Or(file, s.Equivalent)
+}
+
+// reach gives the edit of a file --ssh, unless ktriage ran on its only node.
+func (s *Step) reach(at command.Place) {
+	nodes := s.Place.Nodes
+	if s.nodeEdit() == nil || len(nodes) == 0 {
+		return
+	}
+	if edit.IsRevertCommand(s.nodeEdit().Args()) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
+		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
+		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
+	} else {
+		at.Connection = at.Connection.Without("host-root") // each node has its own
+	}
+	if !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
+		return
+	}
+	hosts := make([]string, len(nodes))
+	for i, n := range nodes {
+		hosts[i] = cmp.Or(at.Logins[n], n)
+	}
+	s.Place.SSHFlag = "--ssh=" + command.Quote(strings.Join(hosts, ","))
+	at.Flags = func(command.Call) []string { return command.Route{Hosts: hosts}.Flags() }
+	line, _ := at.Call(s.nodeEdit())
+	s.Line.Text = line.Text
+	s.Line.Fixes = line.Fixes
+	s.Place.SSH = true
+}

@@ -1,0 +1,58 @@
+package healthy
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/secretfree"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+// concealedPrefix is a stand-in of redaction, so every release knows that such a value cannot be written back.
+const concealedPrefix = "redacted-token"
+
+var concealed = lazyregexp.New(`^` + concealedPrefix + ` \(sha256 [0-9a-f]{8}\)$`)
+
+// fileOfAspect has the aspects that take any key from a file. The others, except the flags, have only chosen fields.
+var fileOfAspect = map[string]host.FileType{
+	"configuration":         host.KubeletFile,
+	"unit":                  host.UnitFile,
+	"runtime configuration": host.RuntimeFile,
+	"CNI configuration":     host.NetworkFile,
+}
+
+// MarshalJSON conceals the values, so that no record, report or capture has a part with an unrecognised secret.
+func (p Part) MarshalJSON() ([]byte, error) {
+	type fields Part
+	stored := fields(p)
+	stored.Values = maps.Clone(p.Values)
+	for name, value := range p.Values {
+		stored.Values[name] = p.Conceal(name, value)
+	}
+	return json.Marshal(stored)
+}
+
+// Conceal returns a value of one of the part's settings as it is stored: a digest, unless it is known to hold no secret.
+func (p *Part) Conceal(name, value string) string {
+	switch {
+	case value == "", IsDigest(value), concealed().MatchString(value), p.isSecretFree(name, value):
+		return value
+	case IsRedacted(value): // its digest would depend on how the stand-ins are numbered
+		return concealedPrefix
+	}
+	return fmt.Sprintf("%s (sha256 %.4x)", concealedPrefix, sha256.Sum256([]byte(value)))
+}
+
+// IsComparable reports whether a stored value is equal to another exactly if the settings were.
+func IsComparable(value string) bool { return !IsRedacted(value) || concealed().MatchString(value) }
+
+func (p *Part) isSecretFree(name, value string) bool {
+	if p.Aspect == "flags" || p.Aspect == "flags and variables" {
+		return secretfree.Flag(name, value)
+	}
+	file, takesAnyKey := fileOfAspect[p.Aspect]
+	return !takesAnyKey || secretfree.Setting(file, name, value)
+}
