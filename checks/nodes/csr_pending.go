@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 //go:embed csr_pending.md
@@ -63,7 +64,7 @@ func csrPending(p *checks.Pass) {
 			continue
 		}
 		isOfKubelet := q.Signer == nodes.ServingSigner || q.Signer == nodes.ClientSigner
-		isYoung := q.Late == 0 && isOfKubelet && q.Oldest >= timeline.Noticeable
+		isYoung := q.Late == 0 && isOfKubelet && q.Oldest >= chrono.Noticeable
 		if q.Late == 0 && !isYoung {
 			continue
 		}

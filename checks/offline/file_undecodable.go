@@ -7,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/collectors/offline"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -38,7 +38,7 @@ func judgeObjects(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 		v := p.Warn(t, "stored object %q cannot be decoded (%d of %s)", s.UndecodableKeys[0], s.Undecodable,
 			checks.Count(s.Objects, "object")).About(fileRef(s)).Observes(condition.ObjectUndecodable).Blames(condition.DataCorrupt)
 		for _, key := range s.UndecodableKeys {
-			resource, _ := keyspace.ResourceOf(key)
+			resource, _ := etcdkey.ResourceOf(key)
 			v.With(condition.Resource, resource).Saw(offline.Databases, "key", strconv.Quote(key), "", "")
 		}
 	case s.Objects == s.Encrypted:

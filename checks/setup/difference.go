@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -206,7 +207,7 @@ func (d difference) edited(title string, changes ...edit.Change) []checks.Remedy
 func (d difference) reverted(source, title string, changes ...edit.Change) []checks.Remedy {
 	action := &edit.Object{Resource: strings.ToLower(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Changes: changes, Revert: &edit.Revert{Source: source}}
 	if d.object != nil {
-		action.Owner, action.Revert.Found = edit.OwnerOf(d.object), []string{"resourceVersion=" + d.object.GetResourceVersion()}
+		action.Owner, action.Revert.Found = ownership.Of(d.object), []string{"resourceVersion=" + d.object.GetResourceVersion()}
 		if generation := d.object.GetGeneration(); generation > 0 { // which a write of the status does not change
 			action.Revert.Found = []string{"generation=" + strconv.FormatInt(generation, 10)}
 		}

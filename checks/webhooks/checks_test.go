@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 func TestCases(t *testing.T) {
@@ -51,7 +52,7 @@ func TestRepairComesBeforeBypassAndDeletion(t *testing.T) {
 		}
 		for i, r := range got {
 			args := commandOf(r)
-			if o, ok := r.Action.(*edit.Object); ok && (o.Owner.Tool == edit.Helm) != (c.annotations != "") {
+			if o, ok := r.Action.(*edit.Object); ok && (o.Owner.Tool == ownership.Helm) != (c.annotations != "") {
 				t.Errorf("%s/%s: the owner is %+v", c.check.ID, c.file, o.Owner)
 			}
 			isWanted := args == c.want[i] || strings.HasPrefix(r.Title, c.want[i])

@@ -8,14 +8,15 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 const uninstalledOnPurpose = "its software was uninstalled on purpose"
 
 // isUninstalled reports whether the backend of an object seems to be gone for good. A GitOps tool may install it again.
-func isUninstalled(p *checks.Pass, backend webhooks.Service, owner edit.Owner) bool {
+func isUninstalled(p *checks.Pass, backend webhooks.Service, owner ownership.Owner) bool {
 	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
-	isManaged := slices.Contains([]edit.Tool{edit.ArgoCD, edit.Flux, edit.OLM}, owner.Tool)
+	isManaged := slices.Contains([]ownership.Tool{ownership.ArgoCD, ownership.Flux, ownership.OLM}, owner.Tool)
 	return !isManaged && slices.Contains(uninstalled, backend.ID())
 }
 
@@ -83,7 +84,7 @@ func removeAPIService(e webhooks.Extension) checks.Remedy {
 }
 
 // stopConversions adds the repair for CRDs whose conversion webhook was uninstalled. Deleting a CRD would delete its objects.
-func stopConversions(v *checks.Verdict, crds []string, owner edit.Owner) {
+func stopConversions(v *checks.Verdict, crds []string, owner ownership.Owner) {
 	var steps []checks.Remedy
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(crds))) {
 		changes := []edit.Change{{Op: edit.Remove, Name: "spec.conversion.webhook"}, {Op: edit.Set, Name: "spec.conversion.strategy", Value: "None"}}
@@ -113,9 +114,9 @@ func removal(title string, action *edit.Object, lost string) checks.Remedy {
 }
 
 // ownerAfterUninstall leaves out Helm, because there is no release left that could create the object again.
-func ownerAfterUninstall(o edit.Owner) edit.Owner {
-	if o.Tool == edit.Helm {
-		return edit.Owner{}
+func ownerAfterUninstall(o ownership.Owner) ownership.Owner {
+	if o.Tool == ownership.Helm {
+		return ownership.Owner{}
 	}
 	return o
 }

@@ -52,7 +52,7 @@ func unfinished(p *checks.Pass, f *collectors.Fact[rollout.Waits], skip []string
 	all = slices.DeleteFunc(slices.Clone(all), func(w rollout.Wait) bool {
 		g := rolloutGrace(w)
 		waitsForNothing := w.Kind == "Deployment" && w.Ready >= w.Want && w.Pod.Name == "" // its progress deadline covers a real stall
-		return !w.Unfinished || waitsForNothing || slices.Contains(skip, w.ID()) || (g.Waiting() && g.Age < timeline.Noticeable)
+		return !w.Unfinished || waitsForNothing || slices.Contains(skip, w.ID()) || (g.Waiting() && g.Age < chrono.Noticeable)
 	})
 	slices.SortStableFunc(all, func(a, b rollout.Wait) int {
 		x, y := rolloutGrace(a), rolloutGrace(b)

@@ -12,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // Patience is how long a controller may take to notice a change before that is
@@ -160,7 +160,7 @@ func (b *Backlog) behind(o objects.Object, now, since time.Time) {
 	}
 	age := now.Sub(since)
 	if age <= Patience {
-		if age >= timeline.Noticeable {
+		if age >= chrono.Noticeable {
 			b.Young.add(o, age)
 		}
 		return

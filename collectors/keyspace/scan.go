@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 )
 
 // The bounds of a scan's load.
@@ -81,7 +82,7 @@ type Usage struct {
 
 // Counted is a group with its sums.
 type Counted struct {
-	Group
+	etcdkey.Group
 	Family   string // the beginning that the names share, if Options.Family divides groups; Prefix ends in it
 	Keys     int64  // all of them, weighed or not
 	AtLeast  bool   // there may be more: the scan ended within the group
@@ -160,7 +161,7 @@ func Scan(ctx context.Context, src collectors.Source, o Options) (*Usage, error)
 // that is large, its end is the group's, as etcd before 3.7 counts all keys up
 // to the end of the range for each page.
 func (s *scan) all(ctx context.Context) error {
-	cursor, last := s.Prefix, prefixEnd(s.Prefix)
+	cursor, last := s.Prefix, etcdkey.PrefixEnd(s.Prefix)
 	if s.Prefix == "" {
 		cursor, last = "\x00", "\x00" // to the end of all keys
 	}
@@ -198,8 +199,8 @@ func (s *scan) all(ctx context.Context) error {
 			continue
 		}
 		// A whole page of one group: it is large.
-		if end = g.end(); g.Family != "" {
-			end = prefixEnd(g.Prefix)
+		if end = g.End(); g.Family != "" {
+			end = etcdkey.PrefixEnd(g.Prefix)
 		}
 		if s.Sample > 0 && g.Weighed >= s.Sample || s.SampleBytes > 0 && g.Bytes >= s.SampleBytes {
 			n, err := s.count(ctx, cursor, end)
@@ -217,7 +218,7 @@ func (s *scan) all(ctx context.Context) error {
 
 // of is the group of a key.
 func (s *scan) of(key string) *Counted {
-	g := groupOf(key, s.Prefix, s.Depth)
+	g := etcdkey.GroupOf(key, s.Prefix, s.Depth)
 	family := ""
 	if name := strings.TrimPrefix(key, g.Prefix); s.Family != nil && name != "" {
 		family = s.Family(name)
@@ -227,7 +228,7 @@ func (s *scan) of(key string) *Counted {
 		return c
 	}
 	if len(s.byID) >= maxGroups {
-		g, family = Group{Resource: "(all others)"}, ""
+		g, family = etcdkey.Group{Resource: "(all others)"}, ""
 		if c := s.byID[""]; c != nil {
 			return c
 		}

@@ -23,16 +23,3 @@ func (t *Tally) Usage() *Usage {
 	slices.SortFunc(t.s.out.Groups, func(a, b *Counted) int { return strings.Compare(a.Prefix, b.Prefix) })
 	return t.s.out
 }
-
-// ResourceOf returns the resource of a key, and whether the key is that of a
-// Kubernetes object under one of the default prefixes.
-func ResourceOf(key string) (string, bool) {
-	g := groupOf(key, "", 1)
-	return g.Resource, g.Resource != g.Prefix
-}
-
-// ObjectOf returns the resource, namespace and name of a key.
-func ObjectOf(key string) (resource, namespace, name string) {
-	g := groupOf(key, "", 2)
-	return g.Resource, g.Namespace, strings.TrimPrefix(key, g.Prefix)
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 )
 
 // Writes is what was written while the scan watched, out of the history that
@@ -22,7 +23,7 @@ type Writes struct {
 
 // Written is what was written to one group.
 type Written struct {
-	Group
+	etcdkey.Group
 	Events  int64
 	Created int64
 	Deleted int64
@@ -101,7 +102,7 @@ func (w *Writes) count(events []weighed, prefix string, depth int) {
 		if len(key) < len(prefix) || key[:len(prefix)] != prefix {
 			continue
 		}
-		g := groupOf(key, prefix, depth)
+		g := etcdkey.GroupOf(key, prefix, depth)
 		x := w.ByPrefix[g.Prefix]
 		if x == nil {
 			x = &Written{Group: g}

@@ -6,7 +6,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // An Extension is a group and version of the API that another API server
@@ -24,7 +24,7 @@ type Extension struct {
 	Message   string
 	Since     time.Time
 	Undated   bool // its timestamps give only lower bounds for its ages
-	Owner     edit.Owner
+	Owner     ownership.Owner
 	// Certificate is as in a [Hook].
 	Certificate string
 	// CAManager is the field manager that last wrote its caBundle.
@@ -58,7 +58,7 @@ var Extensions = &collectors.Fact[[]Extension]{
 func newExtension(a *objects.APIService) Extension {
 	e := Extension{
 		Name: a.Name, Group: a.Spec.Group, Version: a.Spec.Version, Undated: objects.Undated(a),
-		Service: Service{a.Spec.Service.Namespace, a.Spec.Service.Name, 443}, Owner: edit.OwnerOf(a), CAManager: caManagerOf(a),
+		Service: Service{a.Spec.Service.Namespace, a.Spec.Service.Name, 443}, Owner: ownership.Of(a), CAManager: caManagerOf(a),
 		Certificate: certificateOf(a),
 	}
 	e.Bundle, e.Insecure = certificates.ReadBundle(a.Spec.CABundle), a.Spec.InsecureSkipTLSVerify

@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // The kinds of configurations, as kubectl takes them.
@@ -51,7 +51,7 @@ type Hook struct {
 	Namespaces labels.Selector // of the labels of a request's namespace
 	Objects    labels.Selector // of the labels of a request's object
 	Conditions int             // further conditions in CEL, which are not evaluated here
-	Owner      edit.Owner      // of the configuration
+	Owner      ownership.Owner // of the configuration
 	// Certificate is the cert-manager Certificate, as NAMESPACE/NAME, whose CA is injected as the caBundle.
 	Certificate string
 	// CAManager is the field manager that last wrote a caBundle of the configuration.
@@ -110,7 +110,7 @@ func Of(o objects.Object) []Hook {
 		}
 	}
 	for i := range out {
-		out[i].Owner, out[i].Certificate = edit.OwnerOf(o), certificateOf(o)
+		out[i].Owner, out[i].Certificate = ownership.Of(o), certificateOf(o)
 		out[i].CAManager = caManagerOf(o)
 	}
 	return out
@@ -118,7 +118,7 @@ func Of(o objects.Object) []Hook {
 
 func (h Hook) with(conditions []admissionv1.MatchCondition) Hook {
 	for _, c := range conditions {
-		if c.Name == edit.ControlPlaneExemption {
+		if c.Name == ControlPlaneExemption {
 			h.ExemptsControlPlane = true
 		} else {
 			h.Conditions++
@@ -143,7 +143,7 @@ func certificateOf(o objects.Object) string {
 	return o.GetAnnotations()["cert-manager.io/inject-ca-from"]
 }
 
-// exempted are the writes that only the control plane makes, and that [edit.ExemptControlPlane] lets pass.
+// exempted are the writes that only the control plane makes, and that [ControlPlaneExemption] lets pass.
 var exempted = []string{"leases", "nodes/status", "pods/status", "pods/binding"}
 
 // newHook fills in what the API server takes for what is not said; a live one
@@ -301,3 +301,6 @@ func (h Hook) OptIn() bool {
 	}
 	return false
 }
+
+// ControlPlaneExemption is the name of the match condition with which ktriage fix exempts the control plane from a webhook.
+const ControlPlaneExemption = "exempt-control-plane"

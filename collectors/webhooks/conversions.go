@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // maxCRDs bounds the names that are kept of one backend's definitions.
@@ -21,7 +21,7 @@ type Converter struct {
 	CRDs  []string // names, "certificates.cert-manager.io"; the first maxCRDs
 	Count int
 	// Owner and Certificate are those of the first definition that has one, as in a [Hook].
-	Owner       edit.Owner
+	Owner       ownership.Owner
 	Certificate string
 }
 
@@ -66,7 +66,7 @@ func (c *Converted) add(o *objects.CustomResourceDefinition) {
 		c.By = append(c.By, Converter{Caller: caller})
 	}
 	x := &c.By[i]
-	x.Owner, x.Certificate = cmp.Or(x.Owner, edit.OwnerOf(o)), cmp.Or(x.Certificate, certificateOf(o))
+	x.Owner, x.Certificate = cmp.Or(x.Owner, ownership.Of(o)), cmp.Or(x.Certificate, certificateOf(o))
 	if x.Count++; len(x.CRDs) < maxCRDs {
 		x.CRDs = append(x.CRDs, strings.Clone(o.Name))
 	}

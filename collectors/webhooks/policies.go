@@ -5,7 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // A Policy is a ValidatingAdmissionPolicy.
@@ -13,7 +13,7 @@ type Policy struct {
 	Name     string
 	Closed   bool     // a request is refused if an expression cannot be evaluated
 	Warnings []string // of the type checker: expressions that cannot be right
-	Owner    edit.Owner
+	Owner    ownership.Owner
 }
 
 // maxPolicies bounds what is kept, and maxWarnings of each.
@@ -39,7 +39,7 @@ var Policies = &collectors.Fact[[]Policy]{
 					return
 				}
 				p := o.(*objects.ValidatingAdmissionPolicy)
-				x := Policy{Name: strings.Clone(p.Name), Closed: p.Spec.FailurePolicy != "Ignore", Owner: edit.OwnerOf(p)}
+				x := Policy{Name: strings.Clone(p.Name), Closed: p.Spec.FailurePolicy != "Ignore", Owner: ownership.Of(p)}
 				if t := p.Status.TypeChecking; t != nil {
 					for _, w := range t.ExpressionWarnings {
 						if len(x.Warnings) < maxWarnings {

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/annotate"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // offerAdmission gets rejected pods admitted. The check's general remedies only look for what these repair.
@@ -73,9 +74,9 @@ func (Run) offerIntruderStop(f checks.Finding, o offer) offer {
 	pod := intruder.Pod
 	owner := pods.OwnerOf(pod)
 	workload := owner.Kind + " " + pod.Namespace + "/" + owner.Name
-	var manager edit.Owner
+	var manager ownership.Owner
 	if intruder.Workload != nil {
-		manager = edit.OwnerOf(intruder.Workload)
+		manager = ownership.Of(intruder.Workload)
 	}
 	stop := checks.Remedy{
 		Title: "stop " + workload + ", which holds the Lease; give it a Lease name of its own before you start it again",

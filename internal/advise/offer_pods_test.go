@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/annotate"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 func TestAnIntruderIsStopped(t *testing.T) {
@@ -23,7 +24,7 @@ func TestAnIntruderIsStopped(t *testing.T) {
 	if got, want := strings.Join(stop.Args(), " "), "fix object deployment/scheduler -n batch --set spec.replicas=0"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if stop.Owner != (edit.Owner{}) {
+	if stop.Owner != (ownership.Owner{}) {
 		t.Errorf("the pod's own controller counts as the owner of the Deployment: %v", stop.Owner)
 	}
 }

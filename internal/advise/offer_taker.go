@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // offerTakerRelief puts the step against the taker of a resource first. It drops the looks at a node that the run has sampled.
@@ -45,7 +46,7 @@ func stopTaker(workload objects.Object) []checks.Remedy {
 	switch w := workload.(type) {
 	case *appsv1.Deployment:
 		if kube.Desired(w.Spec.Replicas) == 1 {
-			return stopStep("Deployment", w, edit.OwnerOf(w), edit.Change{Op: edit.Set, Name: "spec.replicas", Value: "0"})
+			return stopStep("Deployment", w, ownership.Of(w), edit.Change{Op: edit.Set, Name: "spec.replicas", Value: "0"})
 		}
 	case *batchv1.Job:
 		if w.Status.Active == 1 {
@@ -59,9 +60,9 @@ func suspendJob(job *batchv1.Job) []checks.Remedy {
 	suspend := edit.Change{Op: edit.Set, Name: "spec.suspend", Value: "true"}
 	cron := metav1.GetControllerOf(job)
 	if cron == nil || cron.Kind != "CronJob" || !command.Usable(cron.Name) {
-		return stopStep("Job", job, edit.OwnerOf(job), suspend)
+		return stopStep("Job", job, ownership.Of(job), suspend)
 	}
-	steps := stopStep("Job", job, edit.Owner{}, suspend)
+	steps := stopStep("Job", job, ownership.Owner{}, suspend)
 	if len(steps) == 0 {
 		return nil
 	}
@@ -75,7 +76,7 @@ func suspendJob(job *batchv1.Job) []checks.Remedy {
 	})
 }
 
-func stopStep(kind string, workload objects.Object, owner edit.Owner, change edit.Change) []checks.Remedy {
+func stopStep(kind string, workload objects.Object, owner ownership.Owner, change edit.Change) []checks.Remedy {
 	if !command.Usable(workload.GetName()) {
 		return nil
 	}

@@ -11,12 +11,9 @@ const (
 	RollBack Op = "roll-back"
 	// CopyFrom creates a StorageClass as a copy of the class Name.
 	CopyFrom Op = "copy-from"
-	// ExemptControlPlane adds the match condition [ControlPlaneExemption] to the admission webhook Name.
+	// ExemptControlPlane adds the match condition exempt-control-plane to the admission webhook Name.
 	ExemptControlPlane Op = "exempt-control-plane"
 )
-
-// ControlPlaneExemption is the name of the match condition that [ExemptControlPlane] adds.
-const ControlPlaneExemption = "exempt-control-plane"
 
 // A CABundle makes the API server trust the certificate of a Service, in every object that has the API server call it.
 type CABundle struct {

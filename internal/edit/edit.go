@@ -3,7 +3,11 @@
 // command line itself and for stored plans.
 package edit
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/model/ownership"
+)
 
 // A Kind is a kind of file, and the subcommand of ktriage fix that edits it.
 type Kind string
@@ -53,7 +57,7 @@ type Object struct {
 	Namespace, Name string
 	Changes         []Change
 	// Owner is not part of the command. A step with one needs a decision, and says where else to make the change.
-	Owner Owner
+	Owner ownership.Owner
 	// IsOfRejectedPods says that the edit makes a workload's pods pass admission. It is not part of the command.
 	IsOfRejectedPods bool
 	// IsNarrowest says that no other repair gives up less protection, even by hand. It is not part of the command.

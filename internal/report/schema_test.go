@@ -17,8 +17,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -69,7 +69,7 @@ func schema(t *testing.T, closed bool) []byte {
 			if of == reflect.TypeFor[report.Incident]() {
 				return "TrackedIncident" // Incident is that of a healthy record
 			}
-			if of == reflect.TypeFor[edit.Tool]() {
+			if of == reflect.TypeFor[ownership.Tool]() {
 				return "OwnerTool" // Tool is ktriage itself
 			}
 			return ""

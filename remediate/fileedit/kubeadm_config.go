@@ -15,9 +15,9 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/kubeadm/stored"
+	"github.com/ktriage/ktriage/internal/analysis/kubeadmconfig"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
-	"github.com/ktriage/ktriage/internal/edit/kubeadmconfig"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	writer "github.com/ktriage/ktriage/remediate/live"

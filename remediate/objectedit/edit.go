@@ -15,8 +15,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -217,7 +217,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 			notes = append(notes, x.migrationNote(d), x.undoLimit())
 		}
 		if !x.Restart && d == txn.Forward {
-			notes = append(notes, edit.OwnerOf(meta(now)).Note())
+			notes = append(notes, ownership.Of(meta(now)).Note())
 		}
 		isNeedless := func(note string) bool { return note == "" || slices.Contains(p.Notes, note) }
 		p.Notes = append(p.Notes, slices.DeleteFunc(notes, isNeedless)...)

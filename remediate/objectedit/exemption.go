@@ -3,6 +3,7 @@ package objectedit
 import (
 	"fmt"
 
+	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -20,6 +21,6 @@ func exemption(webhook string) edit.Change {
 	return edit.Change{
 		Op:    edit.Append,
 		Name:  "webhooks[name=" + webhook + "].matchConditions",
-		Value: fmt.Sprintf("{name: %s, expression: %q}", edit.ControlPlaneExemption, notOfControlPlane),
+		Value: fmt.Sprintf("{name: %s, expression: %q}", webhooks.ControlPlaneExemption, notOfControlPlane),
 	}
 }

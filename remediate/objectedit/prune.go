@@ -17,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/model/sample"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
@@ -51,7 +52,7 @@ func (o prunable) isFinishedJob() bool {
 	hasEnded := slices.ContainsFunc(o.Status.Conditions, func(c batchv1.JobCondition) bool {
 		return (c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed) && c.Status == corev1.ConditionTrue
 	})
-	isUnmanaged := len(o.OwnerReferences) == 0 && edit.OwnerOf(&o) == edit.Owner{} && o.Labels[trackingLabel] == ""
+	isUnmanaged := len(o.OwnerReferences) == 0 && ownership.Of(&o) == ownership.Owner{} && o.Labels[trackingLabel] == ""
 	return hasEnded && (isUnmanaged || o.cronJob() != "")
 }
 

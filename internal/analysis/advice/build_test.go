@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 var workstation = command.Place{
@@ -105,7 +106,7 @@ func TestOnlyAReversibleAndConfinedChangeNeedsNoDecision(t *testing.T) {
 		"has no command":          {func(r *checks.Remedy) { r.Command = "" }, true, "repair"},
 		"is dangerous":            {func(r *checks.Remedy) { r.Risk = checks.Dangerous }, true, "repair"},
 		"would be reverted": {func(r *checks.Remedy) {
-			r.Action = &edit.Object{Resource: "deployment", Name: "a", Owner: edit.Owner{Tool: edit.Helm, Source: "the chart's values"}}
+			r.Action = &edit.Object{Resource: "deployment", Name: "a", Owner: ownership.Owner{Tool: ownership.Helm, Source: "the chart's values"}}
 		}, true, "managed by Helm"},
 	} {
 		r := checks.Remedy{Title: "repair", Command: "kubectl uncordon a", Risk: checks.Disruptive, Cost: effect.Harmless}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/redact"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/allowlist"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -69,7 +69,7 @@ func partOf(kind string, o objects.Object) Part {
 	if n := o.GetGeneration(); n > 0 {
 		p.Values[Revision] = fmt.Sprint(n)
 	}
-	p.Object, p.Owner = restorableJSON(kind, o), Owner(edit.OwnerOf(o))
+	p.Object, p.Owner = restorableJSON(kind, o), Owner(ownership.Of(o))
 	clearUncompared(o)
 	switch o := o.(type) {
 	case *corev1.Node:

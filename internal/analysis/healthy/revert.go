@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // Source names a record as the source of good values.
@@ -79,7 +80,7 @@ func (h History) editOf(c comparison, d difference) *edit.Object {
 		o.Namespace, o.Name = namespace, name
 	}
 	if c.now != nil {
-		o.Owner = edit.Owner(c.now.Owner)
+		o.Owner = ownership.Owner(c.now.Owner)
 		o.Revert.Found = []string{fmt.Sprintf("object=%s%.6x", digestPrefix, sha256.Sum256([]byte(encode(c.now.Values)+c.now.Object)))}
 	}
 	if d.unsafe != "" {
@@ -173,7 +174,7 @@ func (c comparison) hazard() string {
 func (c comparison) removal() []edit.Change {
 	_, isConfiguration := restorables[c.kind]
 	isLocalAPI := c.kind == "APIService" && c.now.Values["spec.service.name"] == ""
-	comesBack := isLocalAPI || c.now.Owner.Tool == edit.Controller || c.now.Owner.Tool == edit.APIServer
+	comesBack := isLocalAPI || c.now.Owner.Tool == ownership.Controller || c.now.Owner.Tool == ownership.APIServer
 	switch {
 	case !isConfiguration || c.kind == "Service" || comesBack:
 		return nil
@@ -187,7 +188,7 @@ func (c comparison) removal() []edit.Change {
 func (c comparison) creation() []edit.Change {
 	importsFiles := strings.Contains(c.old.Object, "import ") // a Corefile can read other keys, which are not recorded
 	isWhole := restorables[c.kind].isWhole || (c.kind == "ConfigMap" && !importsFiles)
-	if !isWhole || decode(c.old.Object) == nil || c.old.Owner.Tool == edit.Controller {
+	if !isWhole || decode(c.old.Object) == nil || c.old.Owner.Tool == ownership.Controller {
 		return nil
 	}
 	return []edit.Change{{Op: edit.Create, Name: c.old.Object}}

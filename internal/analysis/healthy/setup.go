@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // A Setup is how a run found the cluster to be set up.
@@ -53,10 +53,10 @@ type File struct {
 	Digest string `json:"digest"`
 }
 
-// An Owner is an [edit.Owner] as a record keeps it.
+// An Owner is an [ownership.Owner] as a record keeps it.
 type Owner struct {
-	Tool   edit.Tool `json:"tool"`
-	Source string    `json:"source"`
+	Tool   ownership.Tool `json:"tool"`
+	Source string         `json:"source"`
 }
 
 func (p *Part) key() string { return p.Kind + "\x00" + p.Name + "\x00" + p.Aspect }

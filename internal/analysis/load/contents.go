@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
@@ -222,7 +223,7 @@ func (v *investigation) scan(ctx context.Context, by map[string]Holding, o keysp
 	c := summed(by, complete)
 	c.Scanned, c.Families = true, ranked(families[c.largest().Resource])
 	for _, k := range retained {
-		resource, namespace, name := keyspace.ObjectOf(k.Key)
+		resource, namespace, name := etcdkey.ObjectOf(k.Key)
 		h := Holding{
 			Resource: apiName(resource, served), Origin: sample.Origin{Namespace: namespace}, Name: name, Count: k.Version, Bytes: k.History,
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -33,7 +33,7 @@ type Workload struct {
 	CreateError string
 	// HasEarlierRevision is set if kubectl rollout undo has a revision to go back to.
 	HasEarlierRevision bool
-	Owner              edit.Owner
+	Owner              ownership.Owner
 	// Guessed is set if only its name or its namespace ties it to the Lease.
 	Guessed bool
 
@@ -105,7 +105,7 @@ func workloadOf(object objects.Object) (w Workload, ok bool) {
 		return w, false
 	}
 	w.Namespace, w.Name = strings.Clone(object.GetNamespace()), strings.Clone(object.GetName())
-	w.selector, w.template, w.Owner = parsed.String(), labels.Set{}, edit.OwnerOf(object)
+	w.selector, w.template, w.Owner = parsed.String(), labels.Set{}, ownership.Of(object)
 	for k, v := range template.Labels {
 		w.template[strings.Clone(k)] = strings.Clone(v)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/fit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -69,7 +70,7 @@ type Change struct {
 // A target is the object that a change edits.
 type target struct {
 	Workload
-	owner edit.Owner
+	owner ownership.Owner
 	// rolls says that the change replaces the object's pods, and counted that running is known.
 	rolls, counted bool
 	running        int
@@ -251,7 +252,7 @@ func (c Change) settled() Change {
 	default:
 		c.Cost.Restarts = and("any running replicas", t.others)
 	}
-	c.Cost.Confined = c.Cost.Confined && c.target.owner == edit.Owner{}
+	c.Cost.Confined = c.Cost.Confined && c.target.owner == ownership.Owner{}
 	c.Restarts, c.GivesUp, c.Undo = c.Cost.Restarts, c.Cost.GivesUp, c.Cost.Undo
 	c.Title, c.Step, c.Commands, c.Manual = c.Summary, nil, []string{}, false
 	for _, r := range slices.Concat(c.looks(), c.remedies()) {
@@ -278,7 +279,7 @@ func (g Group) Weigh(read Reader) []Change {
 	for i := range out {
 		if t := &out[i].target; t.Name != "" && t.Kind != "" {
 			if o := read(t.Workload); o != nil {
-				t.owner = cmp.Or(edit.OwnerOf(o), t.owner)
+				t.owner = cmp.Or(ownership.Of(o), t.owner)
 				if n, ok := ready(o); ok {
 					t.running, t.counted = max(t.running, int(n)), true
 				}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -87,7 +88,7 @@ func (s subject) workload() Workload {
 // target returns the owner as the target of a change. Charts often label their pods too.
 func (s subject) target(rolls bool) target {
 	return target{
-		Workload: s.workload(), owner: edit.OwnerOf(&metav1.ObjectMeta{Labels: s.labels}),
+		Workload: s.workload(), owner: ownership.Of(&metav1.ObjectMeta{Labels: s.labels}),
 		rolls: rolls && s.owner.Kind != "", counted: s.siblings.counted, running: s.siblings.running,
 	}
 }

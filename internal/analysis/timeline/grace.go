@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // UnknownAge is the age of a condition whose start is not known. It is also what
@@ -17,7 +18,7 @@ const UnknownAge time.Duration = math.MaxInt64
 type Grace struct {
 	Age  time.Duration // how long it has held, or UnknownAge
 	Wait time.Duration // how long it usually takes to clear; 0 if time does not decide
-	// Routine is how long it holds each time in a healthy cluster, if that is longer than [Noticeable].
+	// Routine is how long it holds each time in a healthy cluster, if that is longer than [chrono.Noticeable].
 	Routine time.Duration
 	// Undated is set if Age is only a lower bound, which cannot be waited for either.
 	Undated bool
@@ -38,9 +39,6 @@ func (g Grace) Waiting() bool {
 	return !g.Futile && (timed && !g.Undated || counted) && !over
 }
 
-// Noticeable is how long a condition must have held to be worth a mention. A busy cluster always has younger ones.
-const Noticeable = 5 * time.Second
-
 // DueSoon marks a condition whose grace period is at most a minute.
 const DueSoon c.Flag = "due-soon"
 
@@ -55,7 +53,7 @@ func (g Grace) Apply(v *checks.Verdict) *checks.Verdict {
 		return v
 	}
 	v.Status = checks.Info
-	if isTimed && g.Age >= max(g.Routine, Noticeable) {
+	if isTimed && g.Age >= max(g.Routine, chrono.Noticeable) {
 		v.Flag(c.TooYoung)
 	}
 	if isTimed && g.Wait <= time.Minute {

@@ -11,10 +11,17 @@ var stages = []struct {
 	name string
 	dirs []string
 }{
-	{"collect and model", []string{
+	{"vocabulary and parsers", []string{
+		"internal/kube", "internal/parse", "internal/model", "internal/ui",
+		"collectors/.", "collectors/metrics", "collectors/objects", "collectors/redact", // the types of facts, and the readers of replies
 		"checks/.", "checks/condition", "checks/effect", // the types of checks, findings and remedies
-		"collectors", "internal/parse", "internal/kube", "internal/model", "internal/analysis/drift",
-		"internal/edit", "internal/live", "internal/ui", "internal/model/fit", "internal/scheduling",
+	}},
+	{"facts", []string{"collectors"}},
+	{"actions", []string{"internal/edit"}},
+	{"analyses", []string{"internal/analysis"}},
+	// On a node, the source runs analyses itself, so that keys and whole files stay there.
+	{"sources", []string{
+		"internal/live", "collectors/live", "collectors/capture", "collectors/evidence", "collectors/journal", "collectors/rounds",
 	}},
 	{"check", []string{"checks"}},
 	{"judge", []string{"internal/judge"}},

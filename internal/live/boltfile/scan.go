@@ -15,6 +15,7 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -192,7 +193,7 @@ func (s *scan) addHistory(hash uint64, key []byte, size int) {
 func (s *scan) addCurrent(key, value []byte, version int64) {
 	s.Keys++
 	s.tally.Add(key, int64(len(value)), version)
-	if _, isObject := keyspace.ResourceOf(string(key)); !isObject {
+	if _, isObject := etcdkey.ResourceOf(string(key)); !isObject {
 		return
 	}
 	s.Objects++

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -56,7 +57,7 @@ func writeOf(kv message, revision uint64, tombstone bool) etcdfile.Write {
 	w := etcdfile.Write{
 		Key: string(kv[1].bytes), Revision: int64(revision), Created: int64(kv[2].varint), Version: int64(kv[4].varint), Deleted: tombstone,
 	}
-	resource, _ := keyspace.ResourceOf(w.Key)
+	resource, _ := etcdkey.ResourceOf(w.Key)
 	expires, ownedCustomResource := kv[6].varint != 0, bytes.HasPrefix(kv[5].bytes, []byte("{")) && bytes.Contains(kv[5].bytes, []byte(`"ownerReferences":[{`))
 	w.Routine = expires || ownedCustomResource || slices.Contains(routineResources, resource)
 	return w

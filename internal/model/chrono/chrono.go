@@ -3,6 +3,9 @@ package chrono
 
 import "time"
 
+// Noticeable is how long a condition must have held to be worth a mention. A busy cluster always has younger ones.
+const Noticeable = 5 * time.Second
+
 // Earlier returns the earlier of two times.
 func Earlier(a, b time.Time) time.Time {
 	if b.Before(a) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/parse/needle"
 )
 
@@ -142,7 +142,7 @@ func resourceOfKey(key string) string {
 	if !strings.Contains(key, "/") {
 		return "keys"
 	}
-	resource, _ := keyspace.ResourceOf(strings.TrimSuffix(key, "/") + "/")
+	resource, _ := etcdkey.ResourceOf(strings.TrimSuffix(key, "/") + "/")
 	return resource
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -52,7 +53,7 @@ type TopWindow struct {
 
 // A TopGroup is a resource, or what it has in one namespace.
 type TopGroup struct {
-	keyspace.Group
+	etcdkey.Group
 	Keys      int64    `json:"keys"`
 	AtLeast   bool     `json:"atLeast,omitempty"`
 	Bytes     *int64   `json:"bytes"`

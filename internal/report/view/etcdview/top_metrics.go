@@ -8,7 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdkey"
 )
 
 // NewStoreTop makes the document of what the API servers tell. Each counts all
@@ -41,7 +41,7 @@ func NewStoreTop(s *collectors.Snapshot, source string, why *collectors.Gap) *To
 		for r, x := range f.By {
 			g := by[r]
 			if g == nil {
-				g = &TopGroup{Group: keyspace.Group{Resource: r}, Keys: -1}
+				g = &TopGroup{Group: etcdkey.Group{Resource: r}, Keys: -1}
 				by[r] = g
 			}
 			g.Keys = max(g.Keys, x.Objects)

@@ -1,4 +1,5 @@
-package keyspace
+// Package etcdkey reads the keys under which Kubernetes stores its objects in etcd.
+package etcdkey
 
 import (
 	"strings"
@@ -15,10 +16,10 @@ type Group struct {
 // set by --etcd-prefix, and given to the scan as its prefix. k3s uses the first.
 var roots = []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
 
-// groupOf tells what a key is counted under. Under a root the parts of a key
+// GroupOf tells what a key is counted under. Under a root the parts of a key
 // are the resource, the namespace if it has one, and the name; of a custom
 // resource, and of some others, the group comes before the resource.
-func groupOf(key, prefix string, depth int) Group {
+func GroupOf(key, prefix string, depth int) Group {
 	root := ""
 	for _, r := range roots {
 		if strings.HasPrefix(key, r) {
@@ -73,16 +74,16 @@ func other(key string, depth int) Group {
 	return Group{Resource: key[:end], Prefix: key[:end]}
 }
 
-// end is the first key behind a group.
-func (g Group) end() string {
+// End is the first key behind a group.
+func (g Group) End() string {
 	if !strings.HasSuffix(g.Prefix, "/") {
 		return g.Prefix + "\x00"
 	}
-	return prefixEnd(g.Prefix)
+	return PrefixEnd(g.Prefix)
 }
 
-// prefixEnd is the first key that is behind all with a prefix.
-func prefixEnd(p string) string {
+// PrefixEnd is the first key that is behind all with a prefix.
+func PrefixEnd(p string) string {
 	b := []byte(p)
 	for i := len(b) - 1; i >= 0; i-- {
 		if b[i] < 0xff {
@@ -91,4 +92,17 @@ func prefixEnd(p string) string {
 		}
 	}
 	return "\x00"
+}
+
+// ResourceOf returns the resource of a key, and whether the key is that of a
+// Kubernetes object under one of the default prefixes.
+func ResourceOf(key string) (string, bool) {
+	g := GroupOf(key, "", 1)
+	return g.Resource, g.Resource != g.Prefix
+}
+
+// ObjectOf returns the resource, namespace and name of a key.
+func ObjectOf(key string) (resource, namespace, name string) {
+	g := GroupOf(key, "", 2)
+	return g.Resource, g.Namespace, strings.TrimPrefix(key, g.Prefix)
 }

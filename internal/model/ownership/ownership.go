@@ -1,4 +1,5 @@
-package edit
+// Package ownership finds the tool that manages an API object, and would revert an edit of it.
+package ownership
 
 import (
 	"cmp"
@@ -29,9 +30,9 @@ type Owner struct {
 	Source string
 }
 
-// OwnerOf returns the owner that an object's metadata names. Controllers copy their parent's labels and annotations,
+// Of returns the owner that an object's metadata names. Controllers copy their parent's labels and annotations,
 // and GitOps tools run Helm, so the order matters.
-func OwnerOf(o metav1.Object) Owner {
+func Of(o metav1.Object) Owner {
 	labels, annotations := o.GetLabels(), o.GetAnnotations()
 	named := func(namespace, name string) string { return strings.TrimPrefix(namespace+"/"+name, "/") }
 	if ref := metav1.GetControllerOfNoCopy(o); ref != nil {

@@ -1,4 +1,4 @@
-package edit
+package ownership
 
 import (
 	"testing"
@@ -24,7 +24,7 @@ func TestOwnerOf(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(meta), &o); err != nil {
 			t.Fatal(err)
 		}
-		if got := OwnerOf(&o); got != want || (got.Note() == "") != (want == Owner{}) {
+		if got := Of(&o); got != want || (got.Note() == "") != (want == Owner{}) {
 			t.Errorf("%s: got %+v (%q), want %+v", meta, got, got.Note(), want)
 		}
 	}

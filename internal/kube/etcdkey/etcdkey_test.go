@@ -1,4 +1,4 @@
-package keyspace
+package etcdkey
 
 import (
 	"strings"
@@ -30,8 +30,8 @@ func TestGroupOf(t *testing.T) {
 		{"/registry/ranges/serviceips", "", 1, Group{"ranges", "", "/registry/ranges/"}},
 		{"", "", 1, Group{}},
 	} {
-		if got := groupOf(tc.key, tc.prefix, tc.depth); got != tc.want {
-			t.Errorf("groupOf(%q, %q, %d) = %+v, want %+v", tc.key, tc.prefix, tc.depth, got, tc.want)
+		if got := GroupOf(tc.key, tc.prefix, tc.depth); got != tc.want {
+			t.Errorf("GroupOf(%q, %q, %d) = %+v, want %+v", tc.key, tc.prefix, tc.depth, got, tc.want)
 		}
 	}
 }
@@ -46,11 +46,11 @@ func FuzzGroupOf(f *testing.F) {
 		if depth < 1 || depth > 2 || key == "" {
 			return
 		}
-		g := groupOf(key, prefix, depth)
+		g := GroupOf(key, prefix, depth)
 		if !strings.HasPrefix(key, g.Prefix) {
 			t.Errorf("%q is not within %+v", key, g)
 		}
-		if end := g.end(); key >= end && end != "\x00" {
+		if end := g.End(); key >= end && end != "\x00" {
 			t.Errorf("%q is behind %q, the end of %+v", key, end, g)
 		}
 	})
