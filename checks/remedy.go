@@ -14,7 +14,6 @@ type Remedy struct {
 	// internal/analysis/command writes: {logs kube-apiserver}.
 	Command string
 	Risk    Risk
-	Recipe  string // the ktriage recipe that does it with guards, if there is one
 	// Effect is what following it does to the control plane, unless a word of
 	// Command implies that. A dangerous remedy needs one.
 	Effect effect.Kind
@@ -26,8 +25,10 @@ type Remedy struct {
 	On string
 
 	// Action, if set, is a pointer to a ktriage command as data. It takes the place of Command.
+	// Every run of ktriage fix is one: a value of package internal/edit, or a Template of internal/analysis/command.
 	Action Action
-	// Equivalent, if set, is a ktriage command that does what Command does, with guards. A report prints it where it can run.
+	// Equivalent, if set, is a ktriage command that does the same, with guards. A report prints the edit of a file
+	// where that can run, and names a recipe.
 	Equivalent Action
 	// Where is the kind of machine that it runs on. The title does not repeat it.
 	Where effect.Place

@@ -3,13 +3,16 @@ package apiserver
 import (
 	_ "embed"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed event_flood.md
@@ -30,11 +33,10 @@ var EventFlood = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "delete old Events, or wait for --event-ttl (default 1h)",
-			If:      "the source of the Events is fixed",
-			Command: "{ktriage fix events-prune --older-than 10m}",
-			Risk:    checks.Disruptive,
-			Recipe:  "events-prune",
+			Title:  "delete old Events, or wait for --event-ttl (default 1h)",
+			If:     "the source of the Events is fixed",
+			Action: command.RecipeWith(edit.PruneEvents, edit.RecipeOptions{OlderThan: edit.Duration(10 * time.Minute)}),
+			Risk:   checks.Disruptive,
 		},
 	},
 	Thresholds: []*checks.Threshold{eventRateAt, eventShareAt},

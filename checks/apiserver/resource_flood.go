@@ -12,7 +12,9 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed resource_flood.md
@@ -33,10 +35,13 @@ var ResourceFlood = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "scale down the responsible operator while you investigate",
-			Command: "{ktriage fix object deployment/{operator} -n {operator-ns} --set spec.replicas=0}",
-			Cost:    effect.Cost{GivesUp: "the operator's other work until you scale it up again"},
-			Risk:    checks.Disruptive,
+			Title: "scale down the responsible operator while you investigate",
+			Action: &command.Template{Action: &edit.Object{
+				Resource: "deployment", Namespace: "{operator-ns}", Name: "{operator}",
+				Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},
+			}},
+			Cost: effect.Cost{GivesUp: "the operator's other work until you scale it up again"},
+			Risk: checks.Disruptive,
 		},
 	},
 	Thresholds: []*checks.Threshold{floodShareAt, floodRateAt},

@@ -11,6 +11,8 @@ import (
 	"github.com/ktriage/ktriage/checks/leases"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed stuck_worker.md
@@ -31,11 +33,10 @@ var StuckWorker = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "fail over to a standby replica",
-			Command: "{ktriage fix restart-leader --objects lease/{component}}",
-			Risk:    checks.Disruptive,
-			If:      "the leader is hung",
-			Recipe:  "restart-leader",
+			Title:  "fail over to a standby replica",
+			Action: command.RecipeWith(edit.RestartLeader, edit.RecipeOptions{Objects: []string{"lease/{component}"}}),
+			Risk:   checks.Disruptive,
+			If:     "the leader is hung",
 		},
 	},
 	Run: stuckWorker,

@@ -8,6 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed backend_commit_slow.md
@@ -30,12 +32,11 @@ var BackendCommitSlow = &checks.Check{
 			If:      "WAL fsync is fast",
 		},
 		{
-			Title:   "defragment one member at a time, followers first",
-			Command: "{ktriage fix etcd-defrag}",
-			Risk:    checks.Disruptive,
-			If:      "fragmented",
-			Effect:  effect.MaintainStore,
-			Recipe:  "etcd-defrag",
+			Title:  "defragment one member at a time, followers first",
+			Action: command.Recipe(edit.Defragment),
+			Risk:   checks.Disruptive,
+			If:     "fragmented",
+			Effect: effect.MaintainStore,
 		},
 	},
 	Thresholds: []*checks.Threshold{commitHealthyAt, commitWarnAt},

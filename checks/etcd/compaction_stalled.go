@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -47,9 +48,9 @@ const compactionOff = "compaction-off"
 
 var (
 	compactOnce = checks.Remedy{
-		Title:   "compact etcd manually until automatic compaction works again; this deletes old revisions",
-		Command: "{ktriage fix etcd-compact}",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
+		Title:  "compact etcd manually until automatic compaction works again; this deletes old revisions",
+		Action: command.Recipe(edit.Compact),
+		Risk:   checks.Disruptive, Effect: effect.MaintainStore,
 	}
 	enableCompaction = checks.Remedy{
 		Title:  "remove --etcd-compaction-interval=0 from the API server",

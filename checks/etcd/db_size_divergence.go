@@ -9,6 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed db_size_divergence.md
@@ -26,12 +28,11 @@ var DBSizeDivergence = &checks.Check{
 	Remedies: []checks.Remedy{
 		compareSizes,
 		{
-			Title:   "defragment the members; each member blocks requests while it is defragmented",
-			Command: "{ktriage fix etcd-defrag}",
-			Risk:    checks.Disruptive,
-			If:      "the members differ only in free space",
-			Effect:  effect.MaintainStore,
-			Recipe:  "etcd-defrag",
+			Title:  "defragment the members; each member blocks requests while it is defragmented",
+			Action: command.Recipe(edit.Defragment),
+			Risk:   checks.Disruptive,
+			If:     "the members differ only in free space",
+			Effect: effect.MaintainStore,
 		},
 	},
 	Thresholds: []*checks.Threshold{divergenceRatioAt, divergenceSizeAt},

@@ -8,6 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed hash_divergence.md
@@ -30,10 +32,10 @@ var HashDivergence = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "save a snapshot of member {name} first",
-			Command: "{ktriage fix etcd-snapshot --members {name}}",
-			Risk:    checks.Safe,
-			Role:    checks.Inspect,
+			Title:  "save a snapshot of member {name} first",
+			Action: command.RecipeWith(edit.SaveSnapshot, edit.RecipeOptions{Members: []string{"{name}"}}),
+			Risk:   checks.Safe,
+			Role:   checks.Inspect,
 		},
 		previewReplacement,
 		replaceOdd,

@@ -8,6 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed quorum_fragile.md
@@ -28,10 +30,10 @@ var QuorumFragile = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{
-			Title:   "save a snapshot; do not reboot any control-plane node until the failed member is back",
-			Command: "{ktriage fix etcd-snapshot}",
-			Risk:    checks.Safe,
-			Role:    checks.Inspect,
+			Title:  "save a snapshot; do not reboot any control-plane node until the failed member is back",
+			Action: command.Recipe(edit.SaveSnapshot),
+			Risk:   checks.Safe,
+			Role:   checks.Inspect,
 		},
 	},
 	Run: quorumFragile,

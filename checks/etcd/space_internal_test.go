@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
 	"github.com/ktriage/ktriage/internal/analysis/load"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/sample"
 )
 
@@ -140,7 +141,7 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		if strings.HasPrefix(rs[0].Command, "kubectl") && !steps[0].NeedsDecision() {
 			t.Errorf("%s: deleting objects without a copy is not manual", name)
 		}
-		if strings.Contains(rs[0].Title, "delete the") && rs[0].Recipe != "etcd-nospace" && !rs[1].Then {
+		if strings.Contains(rs[0].Title, "delete the") && command.RecipeOf(rs[0].Action) != edit.EndNoSpace && !rs[1].Then {
 			t.Errorf("%s: a report would leave out %q", name, rs[1].Title)
 		}
 		if want := strings.Join(append(tt.steps, "ktriage etcd status"), "\n"); strings.Join(got, "\n") != want {

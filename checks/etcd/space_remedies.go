@@ -5,33 +5,35 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/internal/culprit"
 	"github.com/ktriage/ktriage/checks/internal/subject"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/load"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
 var (
 	defragment = checks.Remedy{
-		Title:   "defragment one member at a time, followers first; each member blocks requests while it is defragmented",
-		Command: "{ktriage fix etcd-defrag}",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-defrag", Cost: effect.Harmless,
+		Title:  "defragment one member at a time, followers first; each member blocks requests while it is defragmented",
+		Action: command.Recipe(edit.Defragment),
+		Risk:   checks.Disruptive, Effect: effect.MaintainStore, Cost: effect.Harmless,
 	}
 	// A compaction that keeps some history would keep what was just deleted.
 	compactAll = checks.Remedy{
-		Title:   "compact etcd's history",
-		Command: "{ktriage fix etcd-compact --aggressive}",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-compact",
+		Title:  "compact etcd's history",
+		Action: command.RecipeWith(edit.Compact, edit.RecipeOptions{Aggressive: true}),
+		Risk:   checks.Disruptive, Effect: effect.MaintainStore,
 		Cost: effect.Cost{GivesUp: "all old revisions, so clients must list and watch again"},
 	}
 	clearAlarm = checks.Remedy{
-		Title:   "save a snapshot, compact, defragment and disarm the alarm",
-		Command: "{ktriage fix etcd-nospace}",
-		Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-nospace", Cost: effect.Harmless,
+		Title:  "save a snapshot, compact, defragment and disarm the alarm",
+		Action: command.Recipe(edit.EndNoSpace),
+		Risk:   checks.Disruptive, Effect: effect.MaintainStore, Cost: effect.Harmless,
 	}
 	showContents = checks.Remedy{Title: "find what fills the database", Command: "{ktriage etcd top}", Risk: checks.ReadOnly}
 	verifySpace  = checks.Remedy{
@@ -42,9 +44,9 @@ var (
 
 // DisarmAlarm completes a repair that has given the database room below its quota.
 var DisarmAlarm = checks.Remedy{
-	Title:   "disarm the NOSPACE alarm, which stays raised after its cause is gone",
-	Command: "{ktriage fix etcd-disarm}",
-	Risk:    checks.Disruptive, Effect: effect.MaintainStore, Recipe: "etcd-disarm", Cost: effect.Harmless,
+	Title:  "disarm the NOSPACE alarm, which stays raised after its cause is gone",
+	Action: command.Recipe(edit.Disarm),
+	Risk:   checks.Disruptive, Effect: effect.MaintainStore, Cost: effect.Harmless,
 }
 
 // bySize gives a finding the remedies that the size alone justifies. ExplainSpace replaces them once the contents are known.
@@ -120,13 +122,15 @@ func (d filling) deleteEventsInEtcd() (_ []checks.Remedy, isEnough bool) {
 	if !d.alarm || !d.holdsEvents() || !d.fitsWithout(bytes) {
 		return nil, false
 	}
-	what, flags := "the Events of all namespaces", "--delete-events"
+	what := "the Events of all namespaces"
+	options := edit.RecipeOptions{DeleteEvents: true}
 	if namespace, share := d.fullestNamespace(); culprit.Plain(namespace) && d.fitsWithout(int64(share*float64(bytes))) {
-		what, flags = "all Events in namespace "+namespace, flags+" --namespaces "+namespace
+		what = "all Events in namespace " + namespace
+		options.Namespaces = []string{namespace}
 	}
 	remedy := clearAlarm
 	remedy.Title = "save a snapshot, delete " + what + ", compact, defragment and disarm the alarm"
-	remedy.Command = "{ktriage fix etcd-nospace " + flags + "}"
+	remedy.Action = command.RecipeWith(edit.EndNoSpace, options)
 	remedy.Cost = effect.Cost{GivesUp: "those Events, which then exist only in the snapshot"}
 	return []checks.Remedy{remedy}, true
 }
@@ -185,15 +189,15 @@ func (d filling) shrinking() []checks.Remedy {
 		}}
 	}
 	// The default rule would skip a member unless the compaction has freed nearly half of its file.
-	const defragmentFreed = "ktriage fix etcd-defrag --rule 'free>=16*MiB'"
+	options := edit.RecipeOptions{Rule: "free>=16*MiB"}
 	reclaim := defragment
 	reclaim.Then = true
 	reclaim.Title = "defragment one member at a time"
-	reclaim.Command = "{" + defragmentFreed + "}"
 	if d.members > 0 && d.members < 3 {
 		reclaim.Title += "; etcd is unavailable meanwhile"
-		reclaim.Command = "{" + defragmentFreed + " --allow-single-member}"
+		options.AllowSmall = true
 	}
+	reclaim.Action = command.RecipeWith(edit.Defragment, options)
 	return []checks.Remedy{compactAll, reclaim}
 }
 
@@ -228,14 +232,13 @@ func (d filling) deletion() checks.Remedy {
 		namespace = ""
 	}
 	if d.holdsEvents() {
-		r := checks.Remedy{
-			Title: "save and delete the Events that last occurred over 10 minutes ago", Command: "{ktriage fix events-prune --older-than 10m}",
-			Risk: checks.Disruptive, Recipe: "events-prune",
-		}
+		title := "save and delete the Events that last occurred over 10 minutes ago"
+		options := edit.RecipeOptions{OlderThan: edit.Duration(10 * time.Minute)}
 		if namespace != "" {
-			r.Title, r.Command = r.Title+" in namespace "+namespace, "{ktriage fix events-prune --older-than 10m --namespaces "+namespace+"}"
+			title += " in namespace " + namespace
+			options.Namespaces = []string{namespace}
 		}
-		return r
+		return checks.Remedy{Title: title, Action: command.RecipeWith(edit.PruneEvents, options), Risk: checks.Disruptive}
 	}
 	if r, canPrune := d.pruning(namespace); canPrune {
 		return r

@@ -9,6 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -81,10 +83,13 @@ func rejoinSteps(m etcd.Membership, factions []etcd.Faction, pods []cluster.Inst
 	}
 	for i, s := range sides {
 		from := s.source(m)
+		snapshot := edit.NewRecipe(edit.SaveSnapshot)
+		snapshot.Options.Members = []string{from.Name}
+		snapshot.Access = edit.Access{Kubeconfig: "/dev/null", Endpoints: []string{s.endpoint}}
 		save := checks.Remedy{
-			Title:   "save a snapshot of the etcd cluster on " + checks.List(s.members, 5),
-			Command: "{ktriage fix etcd-snapshot --kubeconfig /dev/null " + s.flag() + " --members " + from.Name + "}",
-			Risk:    checks.Safe, Cost: effect.Harmless, Then: i > 0,
+			Title:  "save a snapshot of the etcd cluster on " + checks.List(s.members, 5),
+			Action: &command.Template{Action: snapshot},
+			Risk:   checks.Safe, Cost: effect.Harmless, Then: i > 0,
 		}
 		if !reached {
 			save.Where, save.On = effect.Node, cmp.Or(from.Node, from.Name)

@@ -9,6 +9,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed unstarted_member.md
@@ -31,12 +33,11 @@ var UnstartedMember = &checks.Check{
 		},
 		previewRemoval,
 		{
-			Title:   "remove the unstarted member; that member has no data, and can be added again when its node is ready",
-			Command: "{ktriage fix etcd-member-remove --members {member}}",
-			Risk:    checks.Disruptive,
-			Cost:    effect.Harmless,
-			Effect:  effect.RemoveMember,
-			Recipe:  "etcd-member-remove",
+			Title:  "remove the unstarted member; that member has no data, and can be added again when its node is ready",
+			Action: command.RecipeWith(edit.RemoveMember, edit.RecipeOptions{Members: []string{"{member}"}}),
+			Risk:   checks.Disruptive,
+			Cost:   effect.Harmless,
+			Effect: effect.RemoveMember,
 		},
 	},
 	Run: unstartedMember,

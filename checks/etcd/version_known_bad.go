@@ -10,6 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
@@ -30,7 +32,7 @@ var VersionKnownBad = &checks.Check{
 			Command: "ktriage explain etcd-version-known-bad",
 			Risk:    checks.ReadOnly,
 		},
-		{Title: "save a snapshot before upgrading", Command: "{ktriage fix etcd-snapshot}", Risk: checks.Safe, Role: checks.Inspect},
+		{Title: "save a snapshot before upgrading", Action: command.Recipe(edit.SaveSnapshot), Risk: checks.Safe, Role: checks.Inspect},
 		{
 			Title: "upgrade etcd to a fixed release, one member at a time",
 			Risk:  checks.Disruptive,

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -23,8 +24,10 @@ var EditUnfinished = &checks.Check{
 	Doc:       editUnfinishedDoc,
 	Observes:  condition.EditUnfinished,
 	Needs:     []collectors.Any{host.Nodes},
-	Remedies:  []checks.Remedy{{Title: "list the node's edits", Command: "{ktriage fix undo --list}", Risk: checks.ReadOnly, Where: effect.Node}},
-	Run:       editUnfinished,
+	Remedies: []checks.Remedy{{
+		Title: "list the node's edits", Action: &command.Template{Action: &edit.Undo{List: true}}, Risk: checks.ReadOnly, Where: effect.Node,
+	}},
+	Run: editUnfinished,
 }
 
 func editUnfinished(p *checks.Pass) {

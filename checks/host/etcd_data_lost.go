@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/provenance"
@@ -61,8 +62,8 @@ var (
 		Cost: effect.Cost{Confined: true, Undo: "move the manifest back"},
 	}
 	rebuildFromPeers = checks.Remedy{
-		Title:   "rebuild the etcd member from the other members; the command shows its plan first",
-		Command: "{replace-member}", When: effect.QuorumHolds, Unless: "its data disk is only unmounted",
+		Title:  "rebuild the etcd member from the other members; the command shows its plan first",
+		Action: command.ReplaceMember(), When: effect.QuorumHolds, Unless: "its data disk is only unmounted",
 		Risk: checks.Disruptive, Where: effect.Node,
 	}
 	bringData = checks.Remedy{

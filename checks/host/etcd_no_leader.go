@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed etcd_no_leader.md
@@ -82,7 +83,7 @@ func awaitedMember(started []string) []checks.Remedy {
 		},
 		{
 			Title: "save this member's data, which works without quorum", If: cannotStart, Then: true,
-			Command: "{ktriage fix etcd-snapshot --file " + file + "}", Risk: checks.Safe, Where: effect.Node, Cost: effect.Harmless,
+			Action: command.RecipeWith(edit.SaveSnapshot, edit.RecipeOptions{File: file}), Risk: checks.Safe, Where: effect.Node, Cost: effect.Harmless,
 		},
 		{
 			Title: "print the commands that restore that data without the added member", If: cannotStart, Then: true,

@@ -8,6 +8,8 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
@@ -23,7 +25,7 @@ var RecoveryUnfinished = &checks.Check{
 	Observes:  condition.RecoveryUnfinished,
 	Needs:     []collectors.Any{host.Nodes, host.RejoinedRole},
 	Remedies: []checks.Remedy{
-		{Title: "continue the etcd member replacement", Command: "{replace-member}", Risk: checks.Disruptive},
+		{Title: "continue the etcd member replacement", Action: command.ReplaceMember(), Risk: checks.Disruptive},
 		{Title: "print the runbook of a restore again", Command: "{restore-runbook}", Risk: checks.Safe},
 	},
 	Run: recoveryUnfinished,
@@ -34,12 +36,12 @@ const releaseManifests = "mv -n " + unfinished.HoldingDir + "*/kube-*.yaml " + u
 // These apply whatever the distribution seems to be: the node's files show that the recovery was begun.
 var (
 	continueReplacement = checks.Remedy{
-		Title:   "continue the replacement; the command checks the data again and repeats no finished step",
-		Command: "{ktriage fix etcd-member-replace}",
-		Risk:    checks.Disruptive,
-		Cost:    effect.Harmless,
-		Where:   effect.Node,
-		Effect:  effect.RebuildMember,
+		Title:  "continue the replacement; the command checks the data again and repeats no finished step",
+		Action: command.Recipe(edit.ReplaceMember),
+		Risk:   checks.Disruptive,
+		Cost:   effect.Harmless,
+		Where:  effect.Node,
+		Effect: effect.RebuildMember,
 	}
 	continueRestore = checks.Remedy{
 		Title:   "continue with the runbook; the command prints the runbook again, and finished steps are safe to repeat",
@@ -57,14 +59,20 @@ var (
 		Effect:  effect.EditManifest,
 	}
 	rejoinLeftOut = checks.Remedy{
-		Title:   "join this node's etcd member to the restored cluster, and start the control plane",
-		If:      "the restored cluster works",
-		Command: "{ktriage fix etcd-member-replace --members {node}} && " + releaseManifests,
-		Risk:    checks.Disruptive,
-		Where:   effect.Node,
-		Effect:  effect.RebuildMember,
+		Title:  "join this node's etcd member to the restored cluster, and start the control plane",
+		If:     "the restored cluster works",
+		Action: replaceAndRelease(),
+		Risk:   checks.Disruptive,
+		Where:  effect.Node,
+		Effect: effect.RebuildMember,
 	}
 )
+
+func replaceAndRelease() *command.Template {
+	replace := command.RecipeWith(edit.ReplaceMember, edit.RecipeOptions{Members: []string{"{node}"}})
+	replace.Then = releaseManifests
+	return replace
+}
 
 func recoveryUnfinished(p *checks.Pass) {
 	n, ok := controlPlane(p)

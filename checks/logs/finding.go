@@ -11,10 +11,13 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -73,12 +76,16 @@ func (r reading) gist() string {
 // until the same process has started the node's network, so nothing is there to repair.
 var startupDeadlock = []checks.Remedy{
 	{
-		Title:   "save and remove the webhook's configuration, because the k3s or RKE2 server exits at startup while the webhook fails; use another server that still runs",
-		Command: "{ktriage fix object {webhook-configuration} --delete}", Risk: checks.Disruptive,
-		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks until you restore its configuration"},
+		Title:  "save and remove the webhook's configuration, because the k3s or RKE2 server exits at startup while the webhook fails; use another server that still runs",
+		Action: &command.Template{Action: &edit.Object{Resource: "{webhook-configuration}", Changes: []edit.Change{{Op: edit.Delete}}}},
+		Risk:   checks.Disruptive,
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the webhook's checks until you restore its configuration"},
 	},
 	{Title: "start the k3s or RKE2 server that logged the error, and wait until its node is Ready", Then: true, Risk: checks.Disruptive, Cost: effect.Harmless},
-	{Title: "restore the webhook's configuration", Then: true, Command: "{ktriage fix undo}", Risk: checks.Disruptive, Cost: effect.Cost{Confined: true}},
+	{
+		Title: "restore the webhook's configuration", Then: true, Action: &command.Template{Action: new(edit.Undo)},
+		Risk: checks.Disruptive, Cost: effect.Cost{Confined: true},
+	},
 }
 
 // attribute records which log a finding comes from.
@@ -251,7 +258,7 @@ func conditionOf(c *interpret.Check) condition.Kind {
 
 func remedies(m interpret.Match) (out []checks.Remedy) {
 	for _, r := range m.Remedies() {
-		out = append(out, r.ForCheck())
+		out = append(out, reason.RemedyOf(r))
 	}
 	return out
 }

@@ -128,7 +128,7 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 		step, _ := advice.Build(command.Place{}, text)
 		title := step.Title()
 		statesCost := r.Cost.Confined || r.Cost.Restarts != "" || r.Cost.GivesUp != ""
-		byHand := i > 0 && r.Command == "" && r.Effect != "" && r.Effect == rs[i-1].Effect && strings.HasPrefix(rs[i-1].Command, "{ktriage fix ")
+		byHand := i > 0 && r.Command == "" && r.Effect != "" && r.Effect == rs[i-1].Effect && strings.Contains(rs[i-1].Command, "ktriage fix ")
 		if byHand {
 			title = "if you cannot use that command, " + title
 		}

@@ -10,6 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed throughput_zero.md
@@ -27,11 +29,10 @@ var ThroughputZero = &checks.Check{
 	Remedies: []checks.Remedy{
 		{Title: "read the scheduler's latest log lines", Command: "{log kube-scheduler 100}", Risk: checks.ReadOnly},
 		{
-			Title:   "fail over to a standby replica",
-			Command: "{ktriage fix restart-leader --objects lease/{component}}",
-			Risk:    checks.Disruptive,
-			If:      "the leader is hung",
-			Recipe:  "restart-leader",
+			Title:  "fail over to a standby replica",
+			Action: command.RecipeWith(edit.RestartLeader, edit.RecipeOptions{Objects: []string{"lease/{component}"}}),
+			Risk:   checks.Disruptive,
+			If:     "the leader is hung",
 		},
 	},
 	Run: throughputZero,

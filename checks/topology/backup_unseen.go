@@ -10,6 +10,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/published"
 	"github.com/ktriage/ktriage/collectors/topology"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed backup_unseen.md
@@ -25,10 +27,10 @@ var BackupUnseen = &checks.Check{
 	Needs:     []collectors.Any{cluster.NodeSummary, cluster.WhatKind, topology.Backups, published.Snapshots},
 	Remedies: []checks.Remedy{
 		{
-			Title:   "save a snapshot now, from a machine with etcd client certificates",
-			Command: "{ktriage fix etcd-snapshot --file etcd-$(date +%F).db}",
-			Risk:    checks.Safe,
-			Cost:    effect.Harmless,
+			Title:  "save a snapshot now, from a machine with etcd client certificates",
+			Action: &command.Template{Action: edit.NewRecipe(edit.SaveSnapshot), Flags: []string{"--file", "etcd-$(date +%F).db"}},
+			Risk:   checks.Safe,
+			Cost:   effect.Harmless,
 		},
 		{Title: "look for a backup CronJob", Command: "kubectl get cronjobs -A", Risk: checks.ReadOnly},
 	},

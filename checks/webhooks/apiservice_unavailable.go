@@ -13,7 +13,9 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -41,11 +43,10 @@ var APIServiceUnavailable = &checks.Check{
 }
 
 var removeExtension = checks.Remedy{
-	Title:   "back up and delete the APIService; its API disappears",
-	Command: "{ktriage fix apiservice-remove --objects {name}}",
-	Risk:    checks.Disruptive,
-	If:      "the APIService's backend was uninstalled",
-	Recipe:  "apiservice-remove",
+	Title:  "back up and delete the APIService; its API disappears",
+	Action: command.RecipeWith(edit.RemoveAPIService, edit.RecipeOptions{Objects: []string{"{name}"}}),
+	Risk:   checks.Disruptive,
+	If:     "the APIService's backend was uninstalled",
 }
 
 var restoreExtension = checks.Remedy{

@@ -125,5 +125,5 @@ func adviseOnBackend(p *checks.Pass, v *checks.Verdict, bad []hook, backends map
 	if !narrow(p, v, bad, withoutBackend(backends), reinstall) {
 		v.OnlyRemedy(reinstall)
 	}
-	v.OnlyRemedy(bypass{failing: bad, recipe: openRecipe}.waysOut()...)
+	v.OnlyRemedy(bypass{failing: bad, recipe: bypassAny.Action}.waysOut()...)
 }

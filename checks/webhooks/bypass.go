@@ -17,7 +17,7 @@ type bypass struct {
 	// isHanging says that calls run into their timeout, so requests would still wait that long.
 	isHanging bool
 	// recipe, if set, makes the same bypass for many configurations.
-	recipe string
+	recipe checks.Action
 }
 
 // waysOut returns what follows the repair of the webhooks: the bypass, and then the deletion.
@@ -26,7 +26,7 @@ func (b bypass) waysOut() (out []checks.Remedy) {
 	if len(closed) > 0 {
 		first := b.failOpen(closed, "the webhook")
 		first.If = cannotWait
-		first.Recipe = b.recipe
+		first.Equivalent = b.recipe
 		out = append(out, first)
 		for _, c := range b.behind {
 			out = append(out, b.failOpen(c, c.ref().String()))

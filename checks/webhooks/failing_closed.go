@@ -71,7 +71,7 @@ func failingClosed(p *checks.Pass) {
 			if areLeftovers(p, bad) {
 				removeLeftovers(p, v, bad[0].Service, reinstall)
 			} else {
-				adviseOnCalls(p, v, calls, bypass{failing: bad, behind: hooksBehind(p, calls, bad), isHanging: worst.timedOut, recipe: openRecipe})
+				adviseOnCalls(p, v, calls, bypass{failing: bad, behind: hooksBehind(p, calls, bad), isHanging: worst.timedOut, recipe: bypassAny.Action})
 			}
 			for _, h := range bad {
 				saw(v, calls, h, p)

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -18,12 +19,11 @@ var (
 	repairAnyCert = checks.Remedy{Title: "renew the serving certificate, or set the caBundle to the CA that signed it", Risk: checks.Disruptive}
 	bypassAny     = checks.Remedy{
 		Title: "set the webhook's failurePolicy to Ignore; the original configuration is saved", If: cannotWait,
-		Command: "{ktriage fix " + openRecipe + " --objects {name}}", Risk: checks.Disruptive, Recipe: openRecipe,
+		Action: command.RecipeWith(edit.OpenWebhook, edit.RecipeOptions{Objects: []string{"{name}"}}), Risk: checks.Disruptive,
 	}
 )
 
 const (
-	openRecipe = "webhook-open"
 	inUse      = "the webhook is still in use"
 	cannotWait = "requests cannot wait for the repair"
 )

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
@@ -25,7 +26,7 @@ func TestNoRepairPicksOneOfTwoEqualSuspects(t *testing.T) {
 	reverting := func(found ...string) []advice.Step {
 		step := advice.Step{Role: checks.Repair, Action: &edit.File{Revert: &edit.Revert{Found: found}}}
 		step.Line.Text = "ktriage fix revert 4f2a9c --ssh=cp-1"
-		step.Place.SSHFlag = "--ssh=cp-1"
+		step.Line.Fixes = []command.Fix{{Route: command.OverSSH("cp-1")}}
 		return []advice.Step{step}
 	}
 	withoutGuess := func(steps []advice.Step) []advice.Step {

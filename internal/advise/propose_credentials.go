@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -57,7 +58,7 @@ func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 		isSubject := func(d drift.Drift) bool { return isAboutRepairable(problem.Root, d) }
 		isAboutFile = isAboutFile || slices.ContainsFunc(ofNode, isSubject)
 	}
-	isByHand := func(r checks.Remedy) bool { return r.Action == nil }
+	isByHand := func(r checks.Remedy) bool { return !hasEdit(r) }
 	if renewal, isEnough := repair.Renewal(plans); isEnough && !slices.ContainsFunc(repairs, isByHand) {
 		repairs = []checks.Remedy{renewal}
 	}
@@ -153,11 +154,17 @@ func (r Run) proposeSigningKeys(ps *proposals, problem diagnose.Problem) {
 	}
 }
 
+// hasEdit reports whether a remedy has an edit that was made for its finding, and not a template.
+func hasEdit(r checks.Remedy) bool {
+	_, isTemplate := r.Action.(*command.Template)
+	return r.Action != nil && !isTemplate
+}
+
 // addCredentialRepair adds the repair of credentials. isAboutFile says that the root is about one of their files.
 func (ps *proposals) addCredentialRepair(
 	g advice.Grounds, root checks.Finding, isAboutFile bool, parts ...checks.Remedy,
 ) {
-	isEdit := func(r checks.Remedy) bool { return r.Action != nil && isRepairRemedy(r) }
+	isEdit := func(r checks.Remedy) bool { return hasEdit(r) && isRepairRemedy(r) }
 	switch {
 	case !isAboutFile && slices.ContainsFunc(ps.remedies(), isEdit):
 		g.Basis = advice.SecondaryCredential // a new certificate might only hide the change that the edit takes back

@@ -89,14 +89,15 @@ func (p planner) rejectGuess(r *ranking) {
 	}
 	names := checks.List(settings, mostNamed)
 	r.reject("there is as much evidence against each of "+names, isRepair)
+	listReverts := &command.Template{Action: new(edit.TakeBack)}
+	for _, fix := range best.Line.Fixes {
+		listReverts.Route = fix.Route
+	}
 	list := checks.Remedy{
 		Title: "choose the change to take back, because nothing shows which is the mistake: " + names +
 			"; this lists a command for each",
-		Command: "ktriage fix revert",
-		Risk:    checks.ReadOnly,
-	}
-	if best.Place.SSHFlag != "" {
-		list.Command += " " + best.Place.SSHFlag
+		Action: listReverts,
+		Risk:   checks.ReadOnly,
 	}
 	if step, applies := p.subject.Step(list); applies {
 		r.propose(advice.Grounds{Basis: advice.SeveralChanges}, step)

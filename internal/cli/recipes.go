@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
@@ -166,7 +167,7 @@ func asArgument(flag *pflag.Flag) string {
 // suggestingChecks returns a row for each check that has the recipe as a remedy.
 func suggestingChecks(id string) (rows []string) {
 	for _, c := range suite.All() {
-		if slices.ContainsFunc(c.Remedies, func(r checks.Remedy) bool { return r.Recipe == id }) {
+		if slices.ContainsFunc(c.Remedies, func(r checks.Remedy) bool { return string(advice.RecipeOf(r)) == id }) {
 			rows = append(rows, "  "+string(c.ID))
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
-	"github.com/ktriage/ktriage/remediate"
 )
 
 // TestRemediesNameOnlyCommandsThatExist holds that no rule sends an operator,
@@ -24,12 +23,6 @@ func TestRemediesNameOnlyCommandsThatExist(t *testing.T) {
 		for _, r := range c.Remedies {
 			if text, ok := at.Write(r.Command); ok {
 				r.Command = text
-			}
-			if _, ok := remediate.Find(r.Recipe); r.Recipe != "" && !ok {
-				t.Errorf("%s names the recipe %q", c.ID, r.Recipe)
-			}
-			if r.Recipe != "" && !strings.HasPrefix(r.Command, "ktriage fix "+r.Recipe) {
-				t.Errorf("%s has a cure, %s, and sends to %q instead", c.ID, r.Recipe, r.Command)
 			}
 			if words := strings.Fields(r.Command); len(words) > 1 && words[0] == "ktriage" && !known[words[1]] {
 				t.Errorf("%s sends to %q", c.ID, r.Command)

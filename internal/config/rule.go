@@ -175,5 +175,6 @@ func (p *parser) remedy(n *yaml.Node) checks.Remedy {
 	if line, _ := (command.Place{}).Render(x.Command); named || !line.Local && command.NeedsNode(line.Text) {
 		x.Title, x.Where = title, effect.Node
 	}
+	x.Action = command.ActionOf(x.Command)
 	return x
 }

@@ -72,7 +72,10 @@ func (o *Object) Args() []string {
 }
 
 func (o *Object) explicitArgs() []string {
-	args := []string{"fix", "object", o.Resource + "/" + o.Name}
+	args := []string{"fix", "object", o.Resource}
+	if o.Name != "" { // a template may have one value for both
+		args[2] += "/" + o.Name
+	}
 	if o.Namespace != "" {
 		args = append(args, "-n", o.Namespace)
 	}

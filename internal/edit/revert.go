@@ -54,7 +54,12 @@ const revertCommand = "revert"
 type TakeBack struct{ ID string }
 
 // Args returns the arguments of the command.
-func (t *TakeBack) Args() []string { return []string{"fix", revertCommand, t.ID} }
+func (t *TakeBack) Args() []string {
+	if t.ID == "" {
+		return []string{"fix", revertCommand}
+	}
+	return []string{"fix", revertCommand, t.ID}
+}
 
 // Changes to a manifest or the kubelet's configuration that only a revert makes.
 const (

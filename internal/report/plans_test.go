@@ -11,9 +11,12 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-func repairStep(template string) report.Remedy {
-	line, _ := command.Place{}.Render(template)
-	return report.Remedy{Role: checks.Repair, Command: line.Text, Fixes: line.Fixes}
+func repairStep(line string) report.Remedy {
+	step := report.Remedy{Role: checks.Repair, Command: line}
+	if fix, err := command.DecodeFix(strings.Fields(line)[1:]); err == nil {
+		step.Fixes = []command.Fix{fix}
+	}
+	return step
 }
 
 func thenStep(template string) report.Remedy {

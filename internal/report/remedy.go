@@ -56,7 +56,7 @@ func (r Remedy) IsUsualVerification() bool { return strings.HasSuffix(r.Title, v
 // NewRemedy renders a step.
 func NewRemedy(s advice.Step) Remedy {
 	r := Remedy{
-		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: s.Recipe, Role: s.Role,
+		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: string(s.Recipe), Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
 		Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,

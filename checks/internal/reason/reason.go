@@ -118,7 +118,7 @@ func (r Reason) ExplainAny(v *checks.Verdict) *checks.Verdict {
 
 func (r Reason) blame(v *checks.Verdict) *checks.Verdict {
 	for _, x := range r.remedies {
-		v.Remedy(x.ForCheck())
+		v.Remedy(RemedyOf(x))
 	}
 	v.Observation.Says = r.says
 	return v.Flag(condition.Failure).Blames(r.Kind)
@@ -169,4 +169,11 @@ var ImageRemedies = []checks.Remedy{
 		Where:   effect.Node,
 		Effect:  effect.EditManifest,
 	},
+}
+
+// RemedyOf returns a remedy of the catalogue as a check states it, with a run of ktriage fix as an action.
+func RemedyOf(r interpret.Remedy) checks.Remedy {
+	remedy := r.ForCheck()
+	remedy.Action = command.ActionOf(r.Command)
+	return remedy
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
 )
@@ -41,7 +42,8 @@ func Credentials(p pki.Plan, replicas []string) (checks.Remedy, bool) {
 		r.Cost.Restarts = "the components that read the CA"
 	}
 	if !p.Node.IsComplete {
-		r.Title, r.Command = r.Title+"; this capture lacks some of the node's files, so let ktriage read them and print the command", "{ktriage fix revert}"
+		r.Title += "; this capture lacks some of the node's files, so let ktriage read them and print the command"
+		r.Action = &command.Template{Action: new(edit.TakeBack)}
 		return r, slices.ContainsFunc(p.Issues, func(i pki.Issue) bool { return i.Kind != pki.Expired })
 	}
 	action := p.Edit()
@@ -84,17 +86,17 @@ func isRenewal(p *pki.Plan) bool {
 
 // SignByCluster returns the remedy for the expired certificate of a worker. login is empty on that worker.
 func SignByCluster(node, login string) checks.Remedy {
-	r := checks.Remedy{
-		Title:   "have the cluster sign the certificate of the kubelet on " + node + " again, and restart that kubelet",
-		Command: "ktriage fix " + edit.KubeletCertificate,
-		Unless:  "that kubelet's key may have leaked",
-		Risk:    checks.Disruptive,
-		Cost:    effect.Cost{Confined: true, Undo: effect.Journal},
-	}
+	renewal := &command.Template{Action: new(edit.KubeletRenewal)}
 	if login != "" {
-		r.Command = fillCommand(r.Command+" --ssh=%s", login)
+		renewal.Route = command.OverSSH(login)
 	}
-	return r
+	return checks.Remedy{
+		Title:  "have the cluster sign the certificate of the kubelet on " + node + " again, and restart that kubelet",
+		Action: renewal,
+		Unless: "that kubelet's key may have leaked",
+		Risk:   checks.Disruptive,
+		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
+	}
 }
 
 // RestoreCA returns the remedy for a CA that was changed, and whose earlier version was not found.

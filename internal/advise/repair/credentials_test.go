@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -37,7 +38,7 @@ func olderCapture(lost string, isExternalCA bool) pki.Plan {
 func TestAnOlderCaptureLeadsToALiveRun(t *testing.T) {
 	for _, lost := range []string{"apiserver.crt", "apiserver-etcd-client.crt", "etcd/peer.crt"} {
 		r, ok := Credentials(olderCapture(lost, false), nil)
-		if !ok || r.Action != nil || r.Command != "{ktriage fix revert}" || !strings.Contains(r.Title, pkitest.Dir+lost) {
+		if !ok || !slices.Equal(r.Action.Args(), []string{"fix", "revert"}) || !strings.Contains(r.Title, pkitest.Dir+lost) {
 			t.Errorf("%s: got %q with %q, want the file and a run on the node", lost, r.Title, r.Command)
 		}
 		if r, ok := Credentials(olderCapture(lost, true), nil); ok {

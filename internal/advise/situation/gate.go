@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
@@ -37,7 +38,7 @@ func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto
 	if f.Obstacle != "" {
 		return recovery.Veto{What: "ktriage fix " + id, Why: f.Obstacle}, true
 	}
-	s.Recipe = cmp.Or(s.Recipe, id)
+	s.Recipe = cmp.Or(s.Recipe, edit.RecipeID(id))
 	if a.Effect == effect.RegenerateManifest && s.Risk == checks.Dangerous {
 		s.What += keepSettings
 	}

@@ -19,20 +19,21 @@ func (x Situation) RenewOwnLogin() []checks.Remedy {
 	if x.Finding.Check != certificates.KubeconfigSelf.ID || !access.IsKubeadmAdmin || cmp.Or(x.Kind.Distribution, cluster.Kubeadm) != cluster.Kubeadm {
 		return nil
 	}
+	renewal := &command.Template{Action: new(edit.AdminRenewal)}
 	r := checks.Remedy{
-		Title:   "have a control-plane node renew the certificate in your kubeconfig",
-		Command: "ktriage fix " + edit.AdminCertificate,
-		Unless:  "its key may have leaked",
-		Risk:    checks.Safe, Cost: effect.Harmless,
+		Title:  "have a control-plane node renew the certificate in your kubeconfig",
+		Action: renewal,
+		Unless: "its key may have leaked",
+		Risk:   checks.Safe, Cost: effect.Harmless,
 	}
 	if local, away := host.Nodes.One(x.Snapshot); away == nil && local.HasAPIServer() && !x.Merged {
 		return []checks.Remedy{r}
 	}
 	login := "{node}"
 	if node := x.someControlPlaneNode(); command.Usable(node) {
-		login = command.Quote(cmp.Or(x.Logins[node], node))
+		login = cmp.Or(x.Logins[node], node)
 	}
-	r.Command += " --ssh=" + login
+	renewal.Route = command.OverSSH(login)
 	return []checks.Remedy{r}
 }
 

@@ -18,7 +18,7 @@ const AffectedNodes = "affected-nodes"
 // Build returns the step for a remedy, or false if the remedy does not apply in a place.
 func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	s := Step{
-		What: at.Title(r.Title), Role: r.Role.Or(r.Risk), Risk: r.Risk, Recipe: r.Recipe,
+		What: at.Title(r.Title), Role: r.Role.Or(r.Risk), Risk: r.Risk, Recipe: RecipeOf(r),
 		Then: r.Then, Cost: r.Cost,
 	}
 	for _, p := range []Precondition{{r.When.Clause(), false}, {at.Title(r.If), false}, {at.Title(r.Unless), true}} {
@@ -37,7 +37,11 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	if !ok {
 		return Step{}, false
 	}
-	s.Action, s.Place = r.Action, placeOf(at, r, line)
+	_, isTemplate := r.Action.(*command.Template)
+	if !isTemplate {
+		s.Action = r.Action
+	}
+	s.Place = placeOf(at, r, line)
 	if needsProvider(at, r, line, s.Place) {
 		return Step{}, false
 	}
@@ -46,7 +50,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	}
 	if s.Place.OnNode() && line.Text != "" && !line.Remote && !at.HasShell() { // what to do still holds
 		s.Action, s.Recipe, s.Cost, s.Line.Effect = nil, "", effect.Cost{}, cmp.Or(r.Effect, line.Effect)
-		return s, !strings.HasPrefix(r.Command, "{ktriage ") // that title only labels the command
+		return s, !isTemplate && !strings.HasPrefix(r.Command, "{ktriage ") // that title only labels the command
 	}
 	here := at
 	if s.Place.OnNode() && at.Away { // this machine's paths and contexts mean nothing there
@@ -64,6 +68,11 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		s.Recipe, s.Cost = "", effect.Cost{}
 	}
 	return s, true
+}
+
+// RecipeOf returns the recipe that does what a remedy does, or "".
+func RecipeOf(r checks.Remedy) edit.RecipeID {
+	return cmp.Or(command.RecipeOf(r.Action), command.RecipeOf(r.Equivalent))
 }
 
 // withoutPlace removes the leading "on …, " with which a title describes nodes, for a step that names them.

@@ -141,7 +141,7 @@ func TestGeneratedFilesAreChangedAtTheirSource(t *testing.T) {
 }
 
 func TestEtcdCommandsNeedAccessToEtcd(t *testing.T) {
-	r := checks.Remedy{Command: "{ktriage fix etcd-nospace}", Recipe: "etcd-nospace", Risk: checks.Disruptive, Cost: effect.Harmless}
+	r := checks.Remedy{Action: command.Recipe(edit.EndNoSpace), Risk: checks.Disruptive, Cost: effect.Harmless}
 	talos := on(cluster.Talos)
 	if s := build(t, talos, r); !strings.Contains(s.Line.Text, "talosctl -n cp-2 etcd defrag && ") || s.Recipe != "" || !s.NeedsDecision() {
 		t.Errorf("on Talos: got %+v", s)
@@ -177,7 +177,7 @@ func TestCover(t *testing.T) {
 		return checks.Remedy{Title: "start", Command: "{start-kubelet}", On: node, Risk: checks.Disruptive, Cost: effect.Harmless}
 	}
 	rebuild := func(node string) checks.Remedy {
-		return checks.Remedy{Title: "rebuild", Command: "{replace-member}", On: node, Risk: checks.Disruptive}
+		return checks.Remedy{Title: "rebuild", Action: command.ReplaceMember(), On: node, Risk: checks.Disruptive}
 	}
 	costly := restart("cp-2")
 	costly.Cost.Restarts = "the API server"

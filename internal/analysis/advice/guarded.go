@@ -2,6 +2,7 @@ package advice
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -51,7 +52,7 @@ func equivalentEdit(at command.Place, r checks.Remedy, line command.Line) *edit.
 	if file, isFile := r.Equivalent.(*edit.File); isFile {
 		return file
 	}
-	if at.Away && len(line.Calls) == 1 && slices.Equal(line.Calls[0], command.Call{"fix", string(edit.MemberReplacement)}) && r.Command == "{replace-member}" {
+	if at.Away && len(line.Calls) == 1 && reflect.DeepEqual(r.Action, command.ReplaceMember()) {
 		return &edit.File{Kind: edit.MemberReplacement}
 	}
 	restart := func(name string) *edit.File { return &edit.File{Kind: edit.RestartComponent, Name: name} }

@@ -3,7 +3,6 @@ package advice
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -75,7 +74,6 @@ func (s *Step) reach(at command.Place) {
 	for i, n := range nodes {
 		hosts[i] = cmp.Or(at.Logins[n], n)
 	}
-	s.Place.SSHFlag = "--ssh=" + command.Quote(strings.Join(hosts, ","))
 	at.Flags = func(command.Call) []string { return command.Route{Hosts: hosts}.Flags() }
 	line, _ := at.Call(s.nodeEdit())
 	s.Line.Text = line.Text

@@ -39,8 +39,8 @@ type Step struct {
 	Purpose, What string
 	Role          checks.Role
 	Risk          checks.Risk
-	Recipe        string
-	// Action is what Line was rendered from, unless that was a template.
+	Recipe        edit.RecipeID
+	// Action is what Line was rendered from, unless that was text or a [command.Template].
 	Action checks.Action
 	// Equivalent is the edit that Line has in place of the template's shell command. It is not an Action, so a restart
 	// or a renewal does not come to outrank the repair of a file.
@@ -71,8 +71,6 @@ type Place struct {
 	Nodes []string // if the run knows them
 	// SSH says that the command is typed where ktriage ran, and logs in to the nodes by itself.
 	SSH bool
-	// SSHFlag is the --ssh flag with which the edit of a file does that.
-	SSHFlag string
 }
 
 // A Precondition is a clause that must hold or, with Unless, must not.

@@ -10,9 +10,9 @@ import (
 // Args are the arguments of one run of ktriage, as the program gets them: without its name and without quotes.
 type Args []string
 
-// parseArgs returns the arguments of each command in a line that only runs ktriage, once or several times joined by &&.
+// parseArgs returns the arguments of a line that is one run of ktriage.
 // It returns nil for any other line, such as one with a pipe or a variable.
-func parseArgs(line string) []Args {
+func parseArgs(line string) Args {
 	if !strings.HasPrefix(strings.TrimPrefix(line, "kubectl "), self+" ") {
 		return nil
 	}
@@ -20,27 +20,11 @@ func parseArgs(line string) []Args {
 	if err != nil || len(file.Stmts) != 1 {
 		return nil
 	}
-	return argsOfStatement(file.Stmts[0])
-}
-
-func argsOfStatement(statement *syntax.Stmt) []Args {
-	if statement.Negated || statement.Background || len(statement.Redirs) > 0 {
+	statement := file.Stmts[0]
+	call, isCall := statement.Cmd.(*syntax.CallExpr)
+	if !isCall || statement.Background || len(statement.Redirs) > 0 {
 		return nil
 	}
-	switch cmd := statement.Cmd.(type) {
-	case *syntax.CallExpr:
-		return argsOfCall(cmd)
-	case *syntax.BinaryCmd:
-		first := argsOfStatement(cmd.X)
-		second := argsOfStatement(cmd.Y)
-		if cmd.Op == syntax.AndStmt && first != nil && second != nil {
-			return append(first, second...)
-		}
-	}
-	return nil
-}
-
-func argsOfCall(call *syntax.CallExpr) []Args {
 	var words Args
 	for _, word := range call.Args {
 		text, isLiteral := literal(word)
@@ -49,16 +33,10 @@ func argsOfCall(call *syntax.CallExpr) []Args {
 		}
 		words = append(words, text)
 	}
-	if words.Is("kubectl", self) {
-		words = words[1:]
-	}
-	if len(call.Assigns) > 0 || !words.Is(self) {
-		return nil
-	}
-	return []Args{words[1:]}
+	return words[slices.Index(words, self)+1:]
 }
 
-// literal reverses [Quote]. It rejects a word that a shell would expand.
+// literal reverses [Quote]. It rejects a word that a shell would expand, but keeps a template's values.
 func literal(word *syntax.Word) (string, bool) {
 	var text strings.Builder
 	for _, part := range word.Parts {
@@ -69,7 +47,7 @@ func literal(word *syntax.Word) (string, bool) {
 			text.WriteString(quoted.Value)
 		case isPlain && plain.Value == `\'`:
 			text.WriteByte('\'')
-		case isPlain && !strings.ContainsAny(plain.Value, `\*?[{~`):
+		case isPlain && !strings.ContainsAny(withoutValues(plain.Value), `\*?[{~`):
 			text.WriteString(plain.Value)
 		default:
 			return "", false

@@ -6,10 +6,10 @@ import (
 )
 
 func TestParseArgsReadsOnlyPlainRunsOfKtriage(t *testing.T) {
-	for line, want := range map[string][]Args{
-		"ktriage fix etcd-defrag":                     {{"fix", "etcd-defrag"}},
-		"kubectl ktriage fix object 'a[b]' --set=x=1": {{"fix", "object", "a[b]", "--set=x=1"}},
-		"ktriage fix a && ktriage fix b":              {{"fix", "a"}, {"fix", "b"}},
+	for line, want := range map[string]Args{
+		"ktriage fix etcd-defrag":                     {"fix", "etcd-defrag"},
+		"kubectl ktriage fix object 'a[b]' --set=x=1": {"fix", "object", "a[b]", "--set=x=1"},
+		"ktriage fix a && ktriage fix b":              nil,
 		"ktriage fix a || ktriage fix b":              nil,
 		"ktriage fix a; ktriage fix b":                nil,
 		"ktriage fix a && kubectl get pods":           nil,
@@ -31,13 +31,13 @@ func TestParseArgsReadsOnlyPlainRunsOfKtriage(t *testing.T) {
 
 func TestArgsSurviveTheirPrintedForm(t *testing.T) {
 	want := Args{"fix", "", "it's", "''", "a && ktriage fix b", "$(id)", `"\`, "=x", "é*", "#"}
-	if got := parseArgs(want.String()); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
+	if got := parseArgs(want.String()); !reflect.DeepEqual(got, want) {
 		t.Errorf("%s: got %q", want, got)
 	}
 }
 
 func TestRouteBeyondWhatIsAllowed(t *testing.T) {
-	routeOf := func(flags string) Route { return parseArgs("ktriage fix " + flags)[0].Route() }
+	routeOf := func(flags string) Route { return parseArgs("ktriage fix " + flags).Route() }
 	for _, c := range []struct{ needed, allowed, want string }{
 		{"", "", ""},
 		{"--ssh=a,b", "", "--ssh=a,b"},

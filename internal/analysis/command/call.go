@@ -1,14 +1,17 @@
 package command
 
 import (
+	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
 // A Call is one run of ktriage in a command: its arguments, each a shell word. A template writes it as the word
-// {ktriage fix etcd-defrag --members {name}}.
+// {ktriage etcd status}.
 type Call []string
 
 // self is the word for a Call.
@@ -38,22 +41,51 @@ func (c Call) NeedsNode() bool {
 // NeedsEtcd reports whether the call connects to etcd.
 func (c Call) NeedsEtcd() bool { return c.Is("etcd") || strings.HasPrefix(c.Recipe(), "etcd-") }
 
-// Call renders an action. It returns false if an argument cannot be pasted safely.
+// Call renders an action. It returns false if a [Template] does not apply here, or an argument cannot be pasted safely.
 func (p Place) Call(action edit.Action) (Line, bool) {
-	args := action.Args()
-	if slices.ContainsFunc(args, func(a string) bool { return !Printable(a) }) {
-		return Line{}, false
-	}
 	r := renderer{Place: p}
-	c := make(Call, len(args))
-	for i, a := range args {
-		c[i] = Quote(a)
+	t := &Template{Action: action}
+	if template, isTemplate := action.(*Template); isTemplate {
+		r.Place = p.inStore()
+		t = r.filledIn(reflect.ValueOf(template)).Interface().(*Template)
 	}
+	if t.Word != "" {
+		r.failed = r.failed || r.lookup(t.Word, "") == ""
+		r.Effect = effectOf(t.Word, "")
+		r.Specific = !distro.Portable(t.Word)
+	}
+	var c Call
+	for _, arg := range t.Action.Args() {
+		r.failed = r.failed || !Printable(arg)
+		c = append(c, Quote(arg))
+	}
+	for _, flag := range t.Route.Flags() {
+		r.failed = r.failed || !Printable(flag)
+		c = append(c, quoteValue(flag))
+	}
+	c = append(c, t.Flags...)
 	text := r.call(c)
-	if !r.Substitute {
-		r.Fixes = []Fix{{Action: edit.AsCommanded(action), Route: p.flags(c).Route()}}
+	if t.Then != "" {
+		text += " && " + t.Then
+	} else if !r.Substitute && len(t.Flags) == 0 && isStep(t.Action) {
+		r.Fixes = []Fix{r.fix(t, r.flags(c))}
 	}
 	return r.finish(text)
+}
+
+// fix returns the step that does the same as the printed command, to which the place has added some flags.
+func (p Place) fix(t *Template, added Args) Fix {
+	fix := Fix{Action: edit.AsCommanded(t.Action), Route: t.Route.Join(added.Route())}
+	if original, isRecipe := fix.Action.(*edit.Recipe); isRecipe {
+		recipe := *original
+		recipe.Options.AllowSmall = recipe.Options.AllowSmall || added.Has(edit.SingleMemberFlag)
+		recipe.Options.AllowDown = recipe.Options.AllowDown || added.Has("allow-down")
+		if recipe.ID != edit.ReplaceMember && recipe.Access.Kubeconfig == "" {
+			recipe.Access.Store = cmp.Or(recipe.Access.Store, p.value(etcdStore))
+		}
+		fix.Action = &recipe
+	}
+	return fix
 }
 
 func (p Place) flags(c Call) Args {

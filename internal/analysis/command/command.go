@@ -8,9 +8,9 @@
 // starts with kubectl logs where the API servers are pods, with journalctl on k3s and with aws logs on EKS.
 // A template with a word that the cluster lacks is not offered there.
 //
-// Write a run of ktriage as a word, {ktriage fix etcd-defrag}, so that it gets the connection flags and its
-// preconditions. Where etcd is closed to clients, it becomes the distribution's own command or is left out. {sample
-// RESOURCE 500} reads the first objects of a large resource, and {args PROGRAM --a --b} the flags that start so.
+// A run of ktriage fix is an action: see [Template]. Write any other run of ktriage as a word, {ktriage etcd status}, so that it
+// gets the connection flags. Where etcd is closed to clients, either becomes the distribution's own command or is left out.
+// {sample RESOURCE 500} reads the first objects of a large resource, and {args PROGRAM --a --b} the flags that start so.
 // Some words imply an effect, also in a user's rule. A
 // command is withheld if a name in it starts with a dash or has a control character.
 package command
@@ -77,7 +77,7 @@ type Line struct {
 	// Calls are its runs of ktriage. Substitute says that a distribution's own tool takes the place of one.
 	Calls      []Call
 	Substitute bool
-	// Fixes are the runs of ktriage fix that it consists of. They are nil if it does anything else.
+	// Fixes has the step that it was rendered from, if a plan can apply that.
 	Fixes []Fix
 	// Diagnosis is set if it is one run of ktriage doctor.
 	Diagnosis *Diagnosis
@@ -107,14 +107,21 @@ var opensEditor = lazyregexp.New(`(^|&& )vi |^(kubectl|talosctl|kops|oc)( -n \S+
 // Render fills in a template. It returns false if the command does not apply here, lacks a required value, or
 // cannot be made safe to paste. Other braces are left to the shell.
 func (p Place) Render(template string) (Line, bool) {
+	r := renderer{Place: p.inStore()}
+	text := r.expand(template, false)
+	if args := parseArgs(text); args.Is("doctor") {
+		r.Diagnosis = &Diagnosis{Route: args.Route(), Deep: args.Has("deep"), Logs: args.Has("logs")}
+	}
+	return r.finish(text)
+}
+
+// inStore returns the place for commands about the separate etcd of the finding, if it has one.
+func (p Place) inStore() Place {
 	if store := p.value(etcdStore); store != "" {
 		p.Connection = p.Connection.ForStore(store)
 		p.Target = entity.InStore(p.Target, store)
 	}
-	r := renderer{Place: p}
-	text := r.expand(template, false)
-	r.readRuns(text)
-	return r.finish(text)
+	return p
 }
 
 func (r *renderer) finish(text string) (Line, bool) {
@@ -185,6 +192,13 @@ func (r *renderer) expand(template string, bare bool) string {
 
 // fill returns a value as a shell word.
 func (r *renderer) fill(name string, bare bool) string {
+	v := r.valueOrBlank(name)
+	r.failed = r.failed || bare && Quote(v) != v
+	return Quote(v)
+}
+
+// valueOrBlank returns a value unquoted or, if it is unknown, the word that the operator must replace.
+func (r *renderer) valueOrBlank(name string) string {
 	v := r.value(name)
 	if blank := values[name]; v == "" && blank != required {
 		if !slices.Contains(r.Blanks, blank) {
@@ -192,11 +206,8 @@ func (r *renderer) fill(name string, bare bool) string {
 		}
 		return blank
 	}
-	if !Usable(v) || bare && Quote(v) != v {
-		r.failed = true
-		return ""
-	}
-	return Quote(v)
+	r.failed = r.failed || !Usable(v)
+	return v
 }
 
 // word returns what a word means in this place.

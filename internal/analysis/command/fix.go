@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"errors"
 	"io"
 
@@ -38,7 +37,7 @@ func (f Fix) Bound(clusterID string) Fix {
 var errNoStep = errors.New("it is not a change that ktriage fix makes in a plan")
 
 // DecodeFix reverses [Fix.Args], with the flags of the command line. It is for text that comes from outside the planner:
-// the journal of a plan, and the template of a remedy.
+// the journal of a plan, and a remedy in data.
 func DecodeFix(args Args) (fix Fix, _ error) {
 	if len(args) < 2 || !args.Is("fix") {
 		return fix, errNoStep
@@ -76,42 +75,28 @@ func DecodeFix(args Args) (fix Fix, _ error) {
 		action.SingleMember = isSingleMember
 	case *edit.Undo:
 		action.SingleMember = isSingleMember
-		if action.List {
-			return fix, errNoStep
-		}
-	case *edit.TakeBack:
-		if action.ID == "" {
-			return fix, errNoStep
-		}
-	case *edit.SnapshotRestore: // only the operator may decide to restore
+	}
+	if !isStep(fix.Action) {
 		return fix, errNoStep
 	}
 	return fix, nil
+}
+
+// isStep reports whether a plan may contain an action.
+func isStep(action edit.Action) bool {
+	switch a := action.(type) {
+	case *edit.Undo:
+		return !a.List
+	case *edit.TakeBack:
+		return a.ID != ""
+	case *edit.SnapshotRestore: // only the operator may decide to restore
+		return false
+	}
+	return true
 }
 
 // A Diagnosis is a run of ktriage doctor, with what it reads besides the usual.
 type Diagnosis struct {
 	Route      Route
 	Deep, Logs bool
-}
-
-// readRuns sets the line's Fixes or its Diagnosis from an expanded template.
-func (r *renderer) readRuns(text string) {
-	runs := parseArgs(text)
-	if len(runs) == 1 && runs[0].Is("doctor") {
-		r.Diagnosis = &Diagnosis{Route: runs[0].Route(), Deep: runs[0].Has("deep"), Logs: runs[0].Has("logs")}
-		return
-	}
-	var fixes []Fix
-	for _, args := range runs {
-		fix, err := DecodeFix(args)
-		if err != nil { // such as a dry run
-			return
-		}
-		if recipe, isRecipe := fix.Action.(*edit.Recipe); isRecipe && recipe.ID != edit.ReplaceMember && recipe.Access.Kubeconfig == "" {
-			recipe.Access.Store = cmp.Or(recipe.Access.Store, r.value(etcdStore))
-		}
-		fixes = append(fixes, fix)
-	}
-	r.Fixes = fixes
 }

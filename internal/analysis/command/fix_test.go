@@ -57,7 +57,7 @@ func TestTemplateIsReadWithoutTheConnection(t *testing.T) {
 		Kube:        []Flag{{"context", "prod"}},
 		Subcommands: func() map[string][]string { return map[string][]string{"fix": {"context"}} },
 	}}
-	line, _ := at.Render("{ktriage fix etcd-member-remove --members {member}}")
+	line, _ := at.Call(ActionOf("{ktriage fix etcd-member-remove --members {member}}"))
 	want := edit.NewRecipe(edit.RemoveMember)
 	want.Options.Members = []string{"a1"}
 	want.Access.Store = "events"

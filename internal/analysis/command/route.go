@@ -14,6 +14,9 @@ type Route struct {
 	Exec bool
 }
 
+// OverSSH returns the route to one host.
+func OverSSH(host string) Route { return Route{SSH: true, Hosts: []string{host}} }
+
 var viaExec = Flag{Name: "etcd-via", Value: "exec"}
 
 // Route returns the route that a command takes.

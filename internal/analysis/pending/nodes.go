@@ -81,7 +81,8 @@ func (e nodeEditor) uncordon(summary string, names ...string) Change {
 
 // uncordonEach is for nodes whose names are unknown. Nor is it known then whether a program holds one, which ktriage fix checks.
 func (e nodeEditor) uncordonEach() Change {
-	l := sh("{ktriage fix object node/{node} --remove spec.unschedulable}")
+	uncordon := &edit.Object{Resource: "node", Name: "{node}", Changes: []edit.Change{{Op: edit.Remove, Name: "spec.unschedulable"}}}
+	l := line{action: &command.Template{Action: uncordon}}
 	if !e.isCluster {
 		l = sh("kubectl uncordon {node}")
 	}

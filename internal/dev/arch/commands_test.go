@@ -59,3 +59,56 @@ func readsCommand(file *ast.File) bool {
 	}
 	return false
 }
+
+// remedyWriters are the packages that have built-in remedies.
+var remedyWriters = []string{"checks", "internal/analysis", "internal/judge", "internal/advise"}
+
+// A plan applies only actions, so a remedy that spelled its command would have to be run by hand.
+func TestNoBuiltInRemedySpellsKtriageFix(t *testing.T) {
+	for _, p := range list(t, "./...") {
+		dir := strings.TrimPrefix(p.ImportPath, module+"/")
+		if !under(dir, remedyWriters) {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			files := token.NewFileSet()
+			file, err := parser.ParseFile(files, filepath.Join(root(t), dir, name), nil, parser.SkipObjectResolution)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for n := range ast.Preorder(file) {
+				if spellsFix(n) {
+					t.Errorf("%s: give the remedy an Action instead of the text ktriage fix", files.Position(n.Pos()))
+				}
+			}
+		}
+	}
+}
+
+// spellsFix reports whether a node has ktriage fix as the word of a template, or in the value of a field named Command.
+func spellsFix(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		return hasText(n, "{ktriage fix")
+	case *ast.KeyValueExpr:
+		key, isName := n.Key.(*ast.Ident)
+		return isName && key.Name == "Command" && hasText(n.Value, "ktriage fix")
+	case *ast.AssignStmt:
+		for i, target := range n.Lhs {
+			field, isField := target.(*ast.SelectorExpr)
+			if isField && field.Sel.Name == "Command" && i < len(n.Rhs) && hasText(n.Rhs[i], "ktriage fix") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func hasText(expression ast.Node, text string) bool {
+	for n := range ast.Preorder(expression) {
+		if literal, ok := n.(*ast.BasicLit); ok && strings.Contains(literal.Value, text) {
+			return true
+		}
+	}
+	return false
+}

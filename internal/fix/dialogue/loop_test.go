@@ -57,6 +57,9 @@ func step(args string) report.Remedy {
 
 func typed(template string) report.Remedy {
 	line, _ := command.Place{}.Render(template)
+	if action := command.ActionOf(template); action != nil {
+		line, _ = command.Place{}.Call(action)
+	}
 	return report.Remedy{Command: line.Text, Fixes: line.Fixes, Diagnosis: line.Diagnosis}
 }
 
