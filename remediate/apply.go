@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Look judges the given checks by facts that are asked now. What an earlier look
@@ -82,7 +83,7 @@ func (r *Run) Apply(ctx context.Context) error {
 	if err := r.Admit(ctx); err != nil {
 		return err
 	}
-	if err := r.write(Record{Event: Began, Recipe: r.Plan.Recipe, Who: &r.Who}); err != nil {
+	if err := r.write(Record{Event: Began, Recipe: string(r.Plan.Recipe), Who: &r.Who}); err != nil {
 		return &Halt{Err: err}
 	}
 	g, touched := newGate(r.Plan), false
@@ -150,7 +151,7 @@ func (r *Run) Admit(ctx context.Context) error {
 		want = r.expected(now)
 	}
 	want.Kubernetes = want.Kubernetes && p.NeedsKubernetes()
-	if p.Recipe == snapshotID && want.otherCluster(now) == "" {
+	if p.Recipe == edit.SaveSnapshot && want.otherCluster(now) == "" {
 		return nil // a cluster that is falling apart needs its snapshot most; cure-source checks the member
 	}
 	if p.Subject != nil && want.otherCluster(now) == "" {

@@ -137,7 +137,7 @@ func TestApplyTakesAllSteps(t *testing.T) {
 	if s := Stands(rs); !s.Ended || len(s.Done) != 4 {
 		t.Errorf("the journal stands at %+v", s)
 	}
-	if rs[0].Who == nil || rs[0].Who.User != "u" || rs[0].Recipe != Defrag.ID {
+	if rs[0].Who == nil || rs[0].Who.User != "u" || rs[0].Recipe != string(Defrag.ID) {
 		t.Errorf("the journal does not say who: %+v", rs[0])
 	}
 }

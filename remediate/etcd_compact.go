@@ -14,7 +14,7 @@ import (
 
 // CompactHistory drops old revisions.
 var CompactHistory = Recipe{
-	ID:    compactID,
+	ID:    edit.Compact,
 	Title: "compact etcd history older than --keep",
 	Doc: `Compacts to a revision known to be at least --keep old, from an earlier run or from
 the API server's own compaction. If none is known, it waits until the current

@@ -16,7 +16,7 @@ import (
 
 // Defrag gives free pages of the database files back to the disk.
 var Defrag = Recipe{
-	ID:    defragID,
+	ID:    edit.Defragment,
 	Title: "defragment etcd, one member at a time",
 	Doc: `Rewrites the database file of each member that --rule selects. The member serves no
 requests meanwhile, for up to 10s per GB in use. Followers go first, then leadership

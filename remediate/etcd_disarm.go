@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // DisarmNoSpace ends a NOSPACE alarm whose cause is gone.
 var DisarmNoSpace = Recipe{
-	ID:    disarmID,
+	ID:    edit.Disarm,
 	Title: "disarm a NOSPACE alarm after etcd has room again",
 	Doc: `Disarms NOSPACE and verifies a write. Use it after the quota was raised. It refuses
 while a database fills 90% of its quota, or while a member's disk is full, or if

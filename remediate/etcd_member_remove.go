@@ -8,13 +8,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
-
-const removeID = "etcd-member-remove"
 
 // MemberRemove removes a member whose node is gone.
 var MemberRemove = Recipe{
-	ID:    removeID,
+	ID:    edit.RemoveMember,
 	Title: "remove an etcd member whose node is gone",
 	Doc: `Saves a snapshot and removes the member in --members, given by name or ID. It refuses
 if the member responds, if its peers still receive traffic from it, or if the others
@@ -38,7 +37,7 @@ func planRemoval(p *planner) error {
 	}
 	m := members.Members[i]
 	if p.status(m.Name).MemberID == m.ID {
-		return refusef("if it is corrupt, run ktriage fix "+replaceID+" on its node; to retire it, stop its etcd first",
+		return refusef("if it is corrupt, run ktriage fix "+string(edit.ReplaceMember)+" on its node; to retire it, stop its etcd first",
 			"%s responds: only a member that is down is removed", m.Name)
 	}
 	if err := p.takeSubject(Subject{Name: m.Name, PeerURLs: m.PeerURLs, ID: hex64(m.ID)}); err != nil {
@@ -48,7 +47,7 @@ func planRemoval(p *planner) error {
 		return err
 	}
 	p.removeSubject("it is down, and stays in the member list until it is removed",
-		"none: its ID cannot return. If its node does, run ktriage fix "+replaceID+" there")
+		"none: its ID cannot return. If its node does, run ktriage fix "+string(edit.ReplaceMember)+" there")
 	if left := members.Voters() - 1; !m.Learner && left < 3 {
 		p.note("with %s left, any failure loses quorum: join another control-plane node soon", checks.Count(left, "voting member"))
 	}

@@ -12,14 +12,13 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
-const replaceID = "etcd-member-replace"
-
 // MemberReplace rebuilds the local kubeadm member from the others.
 var MemberReplace = Recipe{
-	ID:    replaceID,
+	ID:    edit.ReplaceMember,
 	Title: "rebuild this node's dead or corrupt etcd member",
 	Doc: `Run it as root on the kubeadm node of the member, while the others have quorum. It saves
 a snapshot, stops and removes the member, moves its data aside, adds it as a learner
@@ -117,7 +116,7 @@ func (p *planner) peersAfter(node staticetcd.Node, s Subject, members etcd.Membe
 	peers := []staticetcd.Peer{node.Peer}
 	for _, m := range members.Members {
 		peer := staticetcd.Peer{Name: m.Name, URLs: m.PeerURLs}
-		remove := "if that member is obsolete: ktriage fix " + removeID + " --members " + hex64(m.ID)
+		remove := "if that member is obsolete: ktriage fix " + string(edit.RemoveMember) + " --members " + hex64(m.ID)
 		switch {
 		case m.Started && s.Is(m.PeerURLs) != (m.Name == s.Name):
 			return nil, refusef(remove, "the cluster has %s, but this node's manifest has %s",

@@ -1,8 +1,10 @@
 package remediate
 
+import "github.com/ktriage/ktriage/internal/edit"
+
 // Lead lets another member lead.
 var Lead = Recipe{
-	ID:    moveLeaderID,
+	ID:    edit.MoveLeader,
 	Title: "transfer etcd leadership without an election",
 	Doc: `Transfers leadership to the member in --to, or to the one with the best disk and peer RTT,
 and confirms it with every member. Use it before rebooting the leader's node, or if its

@@ -9,11 +9,12 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // NoSpace brings a cluster back that refuses writes for want of space.
 var NoSpace = Recipe{
-	ID:    noSpaceID,
+	ID:    edit.EndNoSpace,
 	Title: "recover etcd from a NOSPACE alarm",
 	Doc: `Saves a snapshot, compacts all history, defragments every member, disarms NOSPACE and
 verifies a write. It needs no API server. With --delete-events, it also deletes all
@@ -76,7 +77,7 @@ func planNoSpace(p *planner) error {
 func (p *Plan) StoppedForRoom(err error) bool {
 	denied, ok := errors.AsType[*Denied](err)
 	aboutRoom := []checks.ID{"cure-room", "cure-alarms", "cure-disarmed"}
-	return ok && p.Recipe == noSpaceID && denied.Finding.Status.Bad() && slices.Contains(aboutRoom, denied.Finding.Check)
+	return ok && p.Recipe == edit.EndNoSpace && denied.Finding.Status.Bad() && slices.Contains(aboutRoom, denied.Finding.Check)
 }
 
 // Continues reports whether a plan is for the cluster of an earlier one, and compacts history that the earlier one left.
@@ -107,14 +108,14 @@ func (p *planner) refuseJoining() error {
 	}
 	m := members.Members[i]
 	const (
-		unfinished = "if " + replaceID + " added it, finish that on its node, then repeat this recipe; otherwise "
+		unfinished = "if " + string(edit.ReplaceMember) + " added it, finish that on its node, then repeat this recipe; otherwise "
 		first      = " first, which works under NOSPACE: "
 	)
 	if p.status(m.Name).MemberID == m.ID {
 		return refusef(unfinished+"promote it"+first+p.etcdctl(p.State.Leader).command("member", "promote", hex64(m.ID)),
 			"%s is a learner, and etcd does not defragment a learner", m.Name)
 	}
-	remove := "ktriage fix " + removeID + " --members " + hex64(m.ID)
+	remove := "ktriage fix " + string(edit.RemoveMember) + " --members " + hex64(m.ID)
 	if slices.ContainsFunc(p.State.Down, func(name string) bool { return name != m.Name }) {
 		remove += " --allow-down"
 	}

@@ -7,12 +7,13 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
 // SaveSnapshot saves the whole store to a file.
 var SaveSnapshot = Recipe{
-	ID:    snapshotID,
+	ID:    edit.SaveSnapshot,
 	Title: "save an etcd snapshot and verify its hash",
 	Doc: `Streams one member's database, preferably a follower's, to a file with mode 0600. The
 file appears only when it is complete, and holds every Secret of the cluster. It
@@ -34,7 +35,7 @@ func (p *planner) snapshot(why string) error {
 	if slices.Contains(p.State.Alarms, etcd.Corrupt) && p.Subject == nil {
 		p.note("CORRUPT is raised: members hold different data, and a snapshot covers only one member; save one of each with --members")
 	}
-	chosen := len(p.Options.Members) > 0 && p.Recipe == snapshotID
+	chosen := len(p.Options.Members) > 0 && p.Recipe == edit.SaveSnapshot
 	var front uint64
 	for _, m := range p.up() {
 		front = max(front, p.status(m.Name).RaftIndex)

@@ -47,7 +47,7 @@ const (
 
 // EventsPrune deletes old Events.
 var EventsPrune = Recipe{
-	ID:    "events-prune",
+	ID:    edit.PruneEvents,
 	Title: "delete Events older than --older-than, at a limited rate",
 	Doc: `Deletes Events last seen before --older-than (1h), optionally only in --namespaces
 and for --reasons. They are saved to a file, then deleted through the API at up to

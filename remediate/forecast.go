@@ -46,7 +46,7 @@ func (r *Recipe) Forecast(s *collectors.Snapshot, members, objects []string) (f 
 	case errors.As(err, &gap), pl.unsure:
 	case err != nil:
 		f.Obstacle = err.Error()
-	case len(pl.Steps) == 0 && r.ID == defragID:
+	case len(pl.Steps) == 0 && r.ID == edit.Defragment:
 		f.Obstacle = "no member has enough free space in its database to reclaim"
 	case len(pl.Steps) == 0 && len(pl.Notes) > 0 && r != &CompactHistory: // that one needs the history, which is not read
 		f.Obstacle = pl.Notes[0]
@@ -65,10 +65,10 @@ func (r *Recipe) Forecast(s *collectors.Snapshot, members, objects []string) (f 
 // consents sets the options that the cluster's state calls for, and returns their flags. It sets none that
 // risks quorum.
 func (p *planner) consents(r *Recipe) (flags []string) {
-	if r.ID == defragID && len(p.State.Members) < 3 {
+	if r.ID == edit.Defragment && len(p.State.Members) < 3 {
 		p.Options.AllowSmall, flags = true, append(flags, "--allow-single-member")
 	}
-	endsAlarm := r.ID == noSpaceID || r.ID == disarmID
+	endsAlarm := r.ID == edit.EndNoSpace || r.ID == edit.Disarm
 	if endsAlarm && len(p.State.Down) > 0 && 2*len(p.State.Down) < len(p.State.Members) { // writes fail already
 		p.Options.AllowDown, flags = true, append(flags, "--allow-down")
 	}

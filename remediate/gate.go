@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A gate makes the guards of a plan's steps. It knows what the steps that are
@@ -51,7 +52,7 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		busy.disarming = true
 		g = &busy
 	}
-	recovery, noSpace := g.plan.Recipe == noSpaceID, g.plan.tolerates(noSpaceAlarm)
+	recovery, noSpace := g.plan.Recipe == edit.EndNoSpace, g.plan.tolerates(noSpaceAlarm)
 	whole := []*checks.Check{g.members(), g.whole(false), g.leads(g.leader), g.alarms(noSpace), g.lag(), g.reads(), g.inflight(), g.versions("")}
 	sane := []*checks.Check{g.halt(), g.window(0), g.kubernetes()}
 	switch s.Kind {
@@ -84,7 +85,7 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 		return join(whole, append(sane, g.fit(s.Args[ArgTo]))...), after
 	case Disarm:
 		guards = join(whole, g.halt(), g.roomy())
-		if g.plan.Recipe == disarmID { // in etcd-nospace, each member has just freed the space of its old database
+		if g.plan.Recipe == edit.Disarm { // in etcd-nospace, each member has just freed the space of its old database
 			guards = append(guards, g.roomForWrites())
 		}
 		return guards, join(whole, g.disarmed(s.Args[ArgMemberID], s.Args[ArgAlarm]))

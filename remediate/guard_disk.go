@@ -4,6 +4,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
@@ -78,7 +79,7 @@ func (g *gate) roomForSnapshot(a Action) []*checks.Check {
 		return nil
 	}
 	access := diskAccess + "; without --etcd-via exec, the snapshot is saved where ktriage runs"
-	if g.plan.Recipe != snapshotID {
+	if g.plan.Recipe != edit.SaveSnapshot {
 		access += "; --no-snapshot goes on without one"
 	}
 	return []*checks.Check{guard(diskID, "the member's disk has room for the snapshot", func(p *checks.Pass) {
@@ -98,7 +99,7 @@ func (g *gate) roomForWrites() *checks.Check {
 	return guard(diskID, "no member's disk is full", func(p *checks.Pass) {
 		unknown := safety.Unknown{
 			Cost: safety.Quorum, Worst: "members with a full disk exit once writes resume, which can cost quorum",
-			Access: diskAccess + "; otherwise run ktriage fix " + noSpaceID + ", whose defragmentation shows that there is room",
+			Access: diskAccess + "; otherwise run ktriage fix " + string(edit.EndNoSpace) + ", whose defragmentation shows that there is room",
 		}
 		withRoom := 0
 		for _, m := range g.plan.State.Members {

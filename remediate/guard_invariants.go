@@ -5,6 +5,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // invariantsID guards every step of a membership change, also in a stored plan that does not list it.
@@ -24,8 +25,8 @@ func (g *gate) invariants(k Kind) *checks.Check {
 }
 
 // change describes a step of a membership recipe, or without a kind the recipe as a whole.
-func change(recipe string, o Options, k Kind) recovery.Change {
-	replaces := recipe == replaceID
+func change(recipe edit.RecipeID, o Options, k Kind) recovery.Change {
+	replaces := recipe == edit.ReplaceMember
 	return recovery.Change{
 		Replace: replaces, Rebuilds: replaces && k != "" && k != PromoteLearner,
 		Rejoin: replaces && len(o.Members) > 0, Discard: o.DiscardLocalWrites,

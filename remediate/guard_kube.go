@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
@@ -72,7 +73,7 @@ func (p *Plan) NeedsKubernetes() bool {
 	case p.tolerates(apiServerDown), p.Options.WithoutKubernetes:
 		return false
 	}
-	return p.State.Kubernetes || p.Recipe == defragID
+	return p.State.Kubernetes || p.Recipe == edit.Defragment
 }
 
 // longDead is the age at planning from which a Lease has no holder that a pause could harm.

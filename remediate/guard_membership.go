@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // The guards of a membership change that depend on its earlier steps.
@@ -26,7 +27,7 @@ func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
 	noSpace := g.plan.tolerates(noSpaceAlarm)
 	clears = []*checks.Check{g.survivors()}
 	guards = join(clears, g.invariants(a.Kind), g.halt())
-	if g.plan.Recipe == replaceID && a.Kind != PromoteLearner {
+	if g.plan.Recipe == edit.ReplaceMember && a.Kind != PromoteLearner {
 		guards = join(guards, g.node())
 	}
 	switch a.Kind {
@@ -40,7 +41,7 @@ func (g *gate) membershipGuards(a Action) (guards, clears []*checks.Check) {
 		}
 		return join(guards, g.window(0), g.follows(), g.space(), g.faulty()), join(clears, g.stopped())
 	case RemoveMember:
-		if g.plan.Recipe == replaceID {
+		if g.plan.Recipe == edit.ReplaceMember {
 			return join(guards, g.follows(), g.stopped()), join(clears, g.removed())
 		}
 		return join(guards, g.window(0), g.follows(), g.gone()), join(clears, g.removed())
@@ -160,7 +161,7 @@ func (g *gate) follows() *checks.Check {
 
 func (g *gate) removed() *checks.Check {
 	return g.subjectGuard(removedID, "the old member is not in the member list", func(p *checks.Pass, s subjectState) {
-		if s.original || s.Listed && g.plan.Recipe == replaceID && (s.Started || !s.Learner) {
+		if s.original || s.Listed && g.plan.Recipe == edit.ReplaceMember && (s.Started || !s.Learner) {
 			p.Warn(s.target, "is in the member list as %x", s.ID)
 		} else {
 			p.OK(s.target, "was removed")

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // members demands that the cluster and its members are those of the plan, by
@@ -221,7 +222,7 @@ func (g *gate) fit(name string) *checks.Check {
 			front = max(front, a.Value.RaftIndex)
 		}
 		var measured budget.Etcd
-		if g.plan.Recipe == moveLeaderID { // the other recipes must move the leadership, and have chosen the best member
+		if g.plan.Recipe == edit.MoveLeader { // the other recipes must move the leadership, and have chosen the best member
 			measured, _ = checks.One(p, memberDelays)
 		}
 		st, gap := checks.Of(p, etcd.Status, target(name))

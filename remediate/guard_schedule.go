@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
@@ -21,7 +22,7 @@ func (g *gate) halt() *checks.Check {
 			p.Warn(etcd.Cluster, "the key %s halts remediation", etcd.HaltKey)
 		case h.On:
 			p.Warn(etcd.Cluster, "the ConfigMap kube-system/%s halts remediation", cluster.HaltName)
-		case (gap != nil || kubeGap != nil) && g.plan.Recipe == snapshotID:
+		case (gap != nil || kubeGap != nil) && g.plan.Recipe == edit.SaveSnapshot:
 			cannotTell(p, etcd.Cluster, safety.Unknown{
 				Subject: "whether remediation is halted", Cause: cmp.Or(gap, kubeGap), Cost: safety.Recoverable,
 				Worst: "a snapshot changes no data",

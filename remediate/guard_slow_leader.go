@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // leaderWaits is how many times as long as the leader's own read a request may take and still be put down to the leader. It
@@ -29,7 +30,7 @@ func (g *gate) leaderExplains(p *checks.Pass, delay time.Duration) bool {
 
 // withLeaderFacts adds what leaderExplains reads, for a plan that needs it. Other plans do not scrape metrics at each step.
 func (g *gate) withLeaderFacts(needs ...collectors.Any) []collectors.Any {
-	if g.plan.Recipe == moveLeaderID {
+	if g.plan.Recipe == edit.MoveLeader {
 		return append(needs, memberDelays, etcd.TimedReads)
 	}
 	return needs

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/safety"
 )
 
@@ -26,7 +27,7 @@ func (p *Plan) checkSnapshot(outcome Outcome) error {
 	}
 	if slices.ContainsFunc(p.Steps, func(s Step) bool { return slices.Contains(needsBackup, s.Action.Kind) }) {
 		unknown.Access += "; then repeat the recipe with --no-snapshot"
-	} else if p.Recipe != snapshotID {
+	} else if p.Recipe != edit.SaveSnapshot {
 		unknown.Cost = safety.Recoverable // the step's progress says that it is not verified
 	}
 	if unknown.Stops() {

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // The kinds that change objects of Kubernetes.
@@ -47,7 +48,7 @@ func ReadKubeState(s *collectors.Snapshot) (State, error) {
 
 // WebhookOpen lets requests pass that a dead webhook refuses.
 var WebhookOpen = Recipe{
-	ID:    "webhook-open",
+	ID:    edit.OpenWebhook,
 	Title: "set failurePolicy Ignore on a webhook that has no endpoints",
 	Doc: `Sets failurePolicy of a webhook to Ignore, if it is Fail and its Service has had no
 endpoint for a minute. Until it is put back, objects are admitted without what
@@ -94,7 +95,7 @@ func planWebhookOpen(p *planner) error {
 
 // APIServiceRemove takes a dead extension of the API away.
 var APIServiceRemove = Recipe{
-	ID:    "apiservice-remove",
+	ID:    edit.RemoveAPIService,
 	Title: "delete an unavailable APIService that has no endpoints",
 	Doc: `Deletes an APIService that the API server calls unavailable and whose Service has
 had no endpoint for a minute. Discovery, garbage collection and the deletion of

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
@@ -43,9 +44,9 @@ func (p *planner) etcdctl(member string) etcdctl {
 	}
 	c := etcdctl{flags: append([]string{"--endpoints=" + endpoint}, access.Etcdctl...)}
 	mounted := slices.ContainsFunc(c.flags, func(f string) bool { return strings.HasPrefix(f, "--key="+kubeadmPKI) })
-	if (access.Origin == etcd.FromNode || p.Recipe == replaceID) && mounted && access.User == "" {
+	if (access.Origin == etcd.FromNode || p.Recipe == edit.ReplaceMember) && mounted && access.User == "" {
 		c.exec, c.dataDir = "crictl exec $(crictl ps -q "+distro.Containers(distro.System, "etcd")+") ", etcd.DataDir(p.snap, target(member)).Hint()
-		if p.Recipe == replaceID { // the local container is the dead one
+		if p.Recipe == edit.ReplaceMember { // the local container is the dead one
 			c.where = "   # on the node of " + member
 		}
 	}

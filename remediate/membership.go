@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // The kinds of a membership change. Each is idempotent, and its guards accept the
@@ -65,7 +66,9 @@ func (p *Plan) Survivors() []MemberState {
 func (p *Plan) isSubject(m MemberState) bool { return p.Subject != nil && m.ID == p.Subject.ID }
 
 // ChangesMembership reports whether the recipe's plans have a Subject.
-func (r *Recipe) ChangesMembership() bool { return r.ID == removeID || r.ID == replaceID }
+func (r *Recipe) ChangesMembership() bool {
+	return r.ID == edit.RemoveMember || r.ID == edit.ReplaceMember
+}
 
 // peerWindow is how long the leader is watched for traffic from the subject: 30 heartbeats by default.
 const peerWindow = 3 * time.Second
@@ -107,12 +110,12 @@ func (p *planner) takeSubject(s Subject) error {
 		return refusef(hint, "no quorum without %s: %d of %d voting members are needed, and %d would answer",
 			s.Name, members.Quorum(), members.Voters(), len(voters))
 	}
-	if p.Recipe == replaceID || slices.Contains(p.State.Alarms, etcd.Corrupt) {
+	if p.Recipe == edit.ReplaceMember || slices.Contains(p.State.Alarms, etcd.Corrupt) {
 		p.Options.AllowDown = false // etcd may reject the learner, and absent data cannot be compared
 	}
 	for _, m := range p.State.Members {
 		if !p.isSubject(m) && slices.Contains(p.State.Down, m.Name) && !p.Options.AllowDown {
-			return refusef("bring it back, or remove it first: ktriage fix "+removeID+" --allow-down --members "+m.ID,
+			return refusef("bring it back, or remove it first: ktriage fix "+string(edit.RemoveMember)+" --allow-down --members "+m.ID,
 				"%s does not answer either", m.Name)
 		}
 	}
@@ -120,7 +123,7 @@ func (p *planner) takeSubject(s Subject) error {
 		if access, _ := etcd.HowReached.One(p.snap); access.Origin == etcd.InPods && slices.Contains(p.State.Alarms, etcd.Corrupt) {
 			return refusef("run it on a control-plane node", "through --etcd-via exec, CORRUPT cannot be disarmed without NOSPACE")
 		}
-		p.note("NOSPACE stays raised; afterwards run ktriage fix %s", noSpaceID)
+		p.note("NOSPACE stays raised; afterwards run ktriage fix %s", edit.EndNoSpace)
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func TestMembershipPlans(t *testing.T) {
 		{"two of five down", &MemberRemove, Options{Members: second.Members, AllowDown: true},
 			merged(gone, thirdDown, membersAre(1, 2, 3, 4, 5)), "snapshot remove-member", ""},
 	} {
-		t.Run(tt.recipe.ID+"/"+tt.name, func(t *testing.T) {
+		t.Run(string(tt.recipe.ID)+"/"+tt.name, func(t *testing.T) {
 			o := tt.options
 			o.File, o.SettleLimit = "/backup/etcd.db", Duration(time.Minute)
 			p, err := tt.recipe.Make(snapshotOver(t, peerWindow, tt.replies, tt.recipe.Facts(o, checktest.Now)...), o, "test")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Kind says what an action does. It decides the guards of its step.
@@ -97,13 +98,13 @@ type Step struct {
 
 // A Plan is steps in order, for one cluster in one state.
 type Plan struct {
-	Schema   int       `json:"schemaVersion"`
-	Tool     string    `json:"tool"`
-	Recipe   string    `json:"recipe"`
-	Created  time.Time `json:"created"`
-	ValidFor Duration  `json:"validFor"`
-	Options  Options   `json:"options"`
-	State    State     `json:"state"`
+	Schema   int           `json:"schemaVersion"`
+	Tool     string        `json:"tool"`
+	Recipe   edit.RecipeID `json:"recipe"`
+	Created  time.Time     `json:"created"`
+	ValidFor Duration      `json:"validFor"`
+	Options  Options       `json:"options"`
+	State    State         `json:"state"`
 	// StateDigest is the digest of State.
 	StateDigest string   `json:"stateDigest"`
 	Steps       []Step   `json:"steps"`

@@ -14,11 +14,12 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Recipe makes plans of one sort.
 type Recipe struct {
-	ID    string // "etcd-defrag", for ever
+	ID    edit.RecipeID
 	Title string // what it does, as an imperative
 	Doc   string // what it does, when to use it and what it costs
 	Kube  bool   // it changes objects of Kubernetes, and needs no way to etcd
@@ -28,16 +29,6 @@ type Recipe struct {
 	plan   func(*planner) error
 }
 
-// The recipes that others speak of.
-const (
-	defragID     = "etcd-defrag"
-	noSpaceID    = "etcd-nospace"
-	disarmID     = "etcd-disarm"
-	compactID    = "etcd-compact"
-	moveLeaderID = "etcd-move-leader"
-	snapshotID   = "etcd-snapshot"
-)
-
 // Recipes lists the recipes, in the order in which they are shown.
 var Recipes = []*Recipe{
 	&Defrag, &CompactHistory, &NoSpace, &DisarmNoSpace, &SaveSnapshot, &Lead, &MemberReplace, &MemberRemove,
@@ -45,7 +36,7 @@ var Recipes = []*Recipe{
 }
 
 // Find returns the recipe of an ID.
-func Find(id string) (*Recipe, bool) {
+func Find(id edit.RecipeID) (*Recipe, bool) {
 	i := slices.IndexFunc(Recipes, func(r *Recipe) bool { return r.ID == id })
 	if i < 0 {
 		return nil, false
@@ -145,7 +136,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		return nil, &Refusal{fmt.Errorf("the state of %s is not known: %w", map[bool]string{false: "etcd", true: "the cluster"}[r.Kube], err), hint}
 	}
 	// A replacement is for the cluster of this node's files, which cure-invariants compares with etcd.
-	if !r.Kube && r.ID != replaceID && !preview {
+	if !r.Kube && r.ID != edit.ReplaceMember && !preview {
 		if err := Identify(s); err != nil {
 			return nil, err
 		}
@@ -211,13 +202,13 @@ func (p *planner) foresee(i int, guards []*checks.Check) error {
 		if d.Finding.Check == "cure-whole" && len(p.State.Members) >= 3 {
 			hint = "restore the members' health first: ktriage etcd status"
 		}
-		if d.Finding.Check == "cure-version" && p.Recipe == noSpaceID {
+		if d.Finding.Check == "cure-version" && p.Recipe == edit.EndNoSpace {
 			hint = offlineUpgradeHint
 		}
 		if d.Finding.Gap != nil && d.Finding.Gap.Remedy != "" {
 			hint = d.Finding.Gap.Remedy
 		}
-		if asksKubernetes := d.Finding.Check == "cure-halt" || d.Finding.Check == "cure-kubernetes"; asksKubernetes && d.Finding.Gap != nil && p.Recipe == defragID {
+		if asksKubernetes := d.Finding.Check == "cure-halt" || d.Finding.Check == "cure-kubernetes"; asksKubernetes && d.Finding.Gap != nil && p.Recipe == edit.Defragment {
 			hint = cmp.Or(d.Finding.Gap.Remedy, "see ktriage doctor") + "; if the API server is absent or down, use --without-kubernetes"
 		}
 		return &Refusal{fmt.Errorf("not now: %w", err), hint}
@@ -264,9 +255,9 @@ func (p *planner) allPresent() error {
 	}
 	hint := "see ktriage doctor; with five or more voting members, --allow-down proceeds without it"
 	switch p.Recipe {
-	case noSpaceID:
+	case edit.EndNoSpace:
 		hint = "--allow-down proceeds without it; reads may pause while a member is defragmented"
-	case disarmID:
+	case edit.Disarm:
 		hint = "--allow-down proceeds without it"
 	}
 	return refusef(hint, "%s does not answer: no member is changed while another is down", checks.List(p.State.Down, 4))

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // HandOver is the kind that takes a lease from who holds it and hangs.
@@ -26,7 +27,7 @@ const Nobody = "ktriage_nobody"
 // RestartLeader gives the lease of a scheduler or controller manager that hangs to
 // one that stands by.
 var RestartLeader = Recipe{
-	ID:    "restart-leader",
+	ID:    edit.RestartLeader,
 	Title: "move the Lease of a hung scheduler or controller manager to a standby",
 	Doc: `Takes the Lease from a leader that does no work, if a healthy standby replica takes
 part in the election. A leader is hung if it neither renews nor responds, or if it

@@ -3,6 +3,7 @@ package remediate
 import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A symptom is trouble that would stop a recipe, unless the recipe declares that it tolerates it. A recipe tolerates what it
@@ -42,24 +43,24 @@ func (p *Plan) tolerates(s symptom) bool {
 }
 
 // tolerated declares the symptoms of every recipe.
-var tolerated = map[string]symptom{
+var tolerated = map[edit.RecipeID]symptom{
 	// Both add load or pause a member, which is unsafe while etcd is slow. Neither ends NOSPACE, as etcd-nospace does.
-	defragID:  0,
-	compactID: 0,
+	edit.Defragment: 0,
+	edit.Compact:    0,
 
-	noSpaceID:    noSpaceAlarm | rejectedWrites | apiServerDown,
-	disarmID:     noSpaceAlarm | rejectedWrites | apiServerDown,
-	moveLeaderID: slowLeader,
-	snapshotID:   noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
-	replaceID:    noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
-	removeID:     noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+	edit.EndNoSpace:    noSpaceAlarm | rejectedWrites | apiServerDown,
+	edit.Disarm:        noSpaceAlarm | rejectedWrites | apiServerDown,
+	edit.MoveLeader:    slowLeader,
+	edit.SaveSnapshot:  noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+	edit.ReplaceMember: noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
+	edit.RemoveMember:  noSpaceAlarm | memberDown | apiServerDown | unfinishedUpgrade,
 
-	"webhook-open": failingWebhook,
-	"events-prune": noSpaceAlarm, // not an overloaded API server: deletions add to its load
+	edit.OpenWebhook: failingWebhook,
+	edit.PruneEvents: noSpaceAlarm, // not an overloaded API server: deletions add to its load
 
 	// Their guards require the fault, and check nothing that it breaks.
-	"apiservice-remove": 0,
-	"restart-leader":    0,
+	edit.RemoveAPIService: 0,
+	edit.RestartLeader:    0,
 }
 
 // warnUnless stops the step for trouble that is not tolerated.

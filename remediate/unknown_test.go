@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 const notHere = "gap: out of scope: not an address of this machine"
@@ -117,17 +118,17 @@ func (u unverified) Do(ctx context.Context, a Action) (Outcome, error) {
 
 func TestNothingIsDeletedAfterAnUnverifiedSnapshot(t *testing.T) {
 	for _, tt := range []struct {
-		recipe string
+		recipe edit.RecipeID
 		next   []Kind
 		stops  bool
 	}{
-		{noSpaceID, []Kind{DeleteEventKeys, Compact}, true},
-		{noSpaceID, []Kind{Compact}, false},
-		{removeID, []Kind{RemoveMember}, true},
-		{snapshotID, nil, true},
+		{edit.EndNoSpace, []Kind{DeleteEventKeys, Compact}, true},
+		{edit.EndNoSpace, []Kind{Compact}, false},
+		{edit.RemoveMember, []Kind{RemoveMember}, true},
+		{edit.SaveSnapshot, nil, true},
 	} {
 		p := &Plan{Recipe: tt.recipe, Created: checktest.Now, ValidFor: DefaultValid}
-		if tt.recipe == removeID {
+		if tt.recipe == edit.RemoveMember {
 			p.Subject = &Subject{Name: "cp-3"}
 		}
 		for _, kind := range slices.Concat([]Kind{Snapshot}, tt.next) {

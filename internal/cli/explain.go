@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config/lookup"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -56,7 +57,7 @@ func (a *app) explainQuery(query string) error {
 		a.drawPage(screen, all[i], nil)
 		return screen.Print(a.Stdout)
 	}
-	if _, ok := remediate.Find(query); ok {
+	if _, ok := remediate.Find(edit.RecipeID(query)); ok {
 		recipe, _, err := a.root("fix").Find([]string{"fix", query})
 		if err == nil {
 			fmt.Fprint(a.Stdout, a.help(recipe))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -75,7 +76,7 @@ func (a *app) help(cmd *cobra.Command) string {
 	}
 	helpSection(&b, "Examples", cmd.Example)
 	if isRecipe(cmd) {
-		helpSection(&b, "Suggested by", suggestingChecks(cmd.Name())...)
+		helpSection(&b, "Suggested by", suggestingChecks(edit.RecipeID(cmd.Name()))...)
 	}
 	a.writeFlags(&b, cmd)
 	return b.String()

@@ -44,17 +44,18 @@ func isRecipe(cmd *cobra.Command) bool { return cmd.GroupID == recipeGroup }
 func addRecipes(parent *cobra.Command, complete func(*cobra.Command, *editFlags) *cobra.Command) {
 	parent.AddGroup(&cobra.Group{ID: recipeGroup})
 	for _, r := range remediate.Recipes {
-		call := r.ID
+		name := string(r.ID)
+		call := name
 		if r == &remediate.MemberRemove {
 			call += " --members cp-3" // required
 		}
 		cmd := &cobra.Command{
-			Use:     r.ID,
+			Use:     name,
 			GroupID: recipeGroup,
 			Short:   r.Title,
-			Long:    r.ID + ": " + r.Title + ".\n\n" + r.Doc,
+			Long:    name + ": " + r.Title + ".\n\n" + r.Doc,
 			Example: "  ktriage fix " + call + " --dry-run\n" +
-				"  ktriage fix " + r.ID + " " + recipeExamples[edit.RecipeID(r.ID)] + "\n" +
+				"  ktriage fix " + name + " " + recipeExamples[r.ID] + "\n" +
 				"  ktriage plan " + call + " -o plan.json\n" +
 				"  ktriage apply plan.json",
 		}
@@ -84,7 +85,7 @@ const ofRecipe = "ktriage.dev/of-recipe"
 func noSuchRecipe(args []string) error {
 	var ids []string
 	for _, r := range remediate.Recipes {
-		ids = append(ids, r.ID)
+		ids = append(ids, string(r.ID))
 	}
 	err := usererr.Usagef("expected one recipe, got %d arguments", len(args))
 	if len(args) == 1 {
@@ -165,9 +166,9 @@ func asArgument(flag *pflag.Flag) string {
 }
 
 // suggestingChecks returns a row for each check that has the recipe as a remedy.
-func suggestingChecks(id string) (rows []string) {
+func suggestingChecks(id edit.RecipeID) (rows []string) {
 	for _, c := range suite.All() {
-		if slices.ContainsFunc(c.Remedies, func(r checks.Remedy) bool { return string(advice.RecipeOf(r)) == id }) {
+		if slices.ContainsFunc(c.Remedies, func(r checks.Remedy) bool { return advice.RecipeOf(r) == id }) {
 			rows = append(rows, "  "+string(c.ID))
 		}
 	}

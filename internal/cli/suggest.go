@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -61,7 +62,7 @@ func suggestCommand(parent *cobra.Command, name string) string {
 		return meant
 	}
 	for _, id := range []string{name, "etcd-" + name} {
-		if _, ok := remediate.Find(id); ok {
+		if _, ok := remediate.Find(edit.RecipeID(id)); ok {
 			return "fix " + id
 		}
 	}

@@ -13,7 +13,7 @@ const ReleaseLeaked Op = "release-leaked"
 const Unit Kind = "unit"
 
 // MemberReplacement is the recipe that rebuilds the etcd member of a node. Like an edit, it reaches that node with --ssh.
-const MemberReplacement Kind = "etcd-member-replace"
+const MemberReplacement = Kind(ReplaceMember)
 
 // The changes of a [Unit].
 const (

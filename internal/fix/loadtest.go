@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/live"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -40,7 +41,7 @@ func LoadTest(ctx context.Context, env *run.Env, opts run.Options, state string,
 	if err != nil {
 		return nil, err
 	}
-	recipe, _ := remediate.Find("etcd-defrag") // which tells who the members are that a lock is taken of
+	recipe, _ := remediate.Find(edit.Defragment) // which tells who the members are that a lock is taken of
 	env.Note("checking that etcd can take the load")
 	before, clients, err := collectFresh(ctx, env, opts, opts.Window, slices.Concat(checks.Facts(l.LoadChecks()), recipe.StateFacts(), []collectors.Any{etcd.Members})...)
 	if err != nil {

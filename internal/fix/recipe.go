@@ -92,7 +92,7 @@ func (x *Fixer) openSession(ctx context.Context) (*session.Session, error) {
 }
 
 func findRecipe(request *edit.Recipe) (*remediate.Recipe, error) {
-	r, found := remediate.Find(string(request.ID))
+	r, found := remediate.Find(request.ID)
 	if !found {
 		return nil, usererr.Usagef("there is no recipe %q", request.ID)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -23,7 +24,7 @@ func TestOnlyPruningProceedsWithoutALeaseUnderNoSpace(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for recipe, want := range map[string]bool{"events-prune": true, "webhook-open": false} {
+	for recipe, want := range map[edit.RecipeID]bool{edit.PruneEvents: true, edit.OpenWebhook: false} {
 		lock, err := New(Config{Kube: kube}).LockFor(t.Context(), &remediate.Plan{Recipe: recipe}, t.TempDir(), "test")
 		if (err == nil) != want {
 			t.Errorf("%s: got %v", recipe, err)
@@ -47,7 +48,7 @@ func TestADeadWebhookDoesNotBlockItsRepair(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for recipe, want := range map[string]bool{"events-prune": false, "webhook-open": true} {
+	for recipe, want := range map[edit.RecipeID]bool{edit.PruneEvents: false, edit.OpenWebhook: true} {
 		lock, err := New(Config{Kube: kube}).LockFor(t.Context(), &remediate.Plan{Recipe: recipe}, t.TempDir(), "test")
 		if (err == nil) != want {
 			t.Errorf("%s: got %v", recipe, err)

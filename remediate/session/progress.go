@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
 // describeState reports the state in which a stopped run left the cluster.
-func (s *Session) describeState(ctx context.Context, id string) string {
+func (s *Session) describeState(ctx context.Context, id edit.RecipeID) string {
 	r, _ := remediate.Find(id) // it was found before
 	st, err := s.state(context.WithoutCancel(ctx), r)
 	switch {

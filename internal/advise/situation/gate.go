@@ -10,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
@@ -36,9 +35,9 @@ func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto
 	}
 	id, f := x.forecast(s.Line)
 	if f.Obstacle != "" {
-		return recovery.Veto{What: "ktriage fix " + id, Why: f.Obstacle}, true
+		return recovery.Veto{What: "ktriage fix " + string(id), Why: f.Obstacle}, true
 	}
-	s.Recipe = cmp.Or(s.Recipe, edit.RecipeID(id))
+	s.Recipe = cmp.Or(s.Recipe, id)
 	if a.Effect == effect.RegenerateManifest && s.Risk == checks.Dangerous {
 		s.What += keepSettings
 	}

@@ -8,11 +8,12 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/remediate"
 )
 
 // forecast asks the planner of the recipe that a command runs, if it runs only that, with flags that a forecast covers.
-func (x Situation) forecast(line command.Line) (id string, f remediate.Forecast) {
+func (x Situation) forecast(line command.Line) (id edit.RecipeID, f remediate.Forecast) {
 	if len(line.Calls) != 1 || len(line.Blanks) > 0 || x.At.Known[etcd.StoreMark] != "" ||
 		x.Finding.Observation.Kind == condition.RecoveryUnfinished {
 		return "", f

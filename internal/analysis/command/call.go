@@ -26,20 +26,20 @@ func (c Call) Is(args ...string) bool {
 func (c Call) Has(flag string) bool { return slices.Contains(c, "--"+flag) }
 
 // Recipe returns the argument of ktriage fix, or "".
-func (c Call) Recipe() string {
+func (c Call) Recipe() edit.RecipeID {
 	if len(c) > 1 && c.Is("fix") {
-		return c[1]
+		return edit.RecipeID(c[1])
 	}
 	return ""
 }
 
 // NeedsNode reports whether the call works on the files of the machine that it runs on.
 func (c Call) NeedsNode() bool {
-	return c.Is("fix", "etcd-member-replace") || c.Is("fix", "etcd-restore") || c.Is("etcd", "restore-runbook") || c.Is("host") || c.Has("node")
+	return c.Recipe() == edit.ReplaceMember || c.Is("fix", edit.RestoreCommand) || c.Is("etcd", "restore-runbook") || c.Is("host") || c.Has("node")
 }
 
 // NeedsEtcd reports whether the call connects to etcd.
-func (c Call) NeedsEtcd() bool { return c.Is("etcd") || strings.HasPrefix(c.Recipe(), "etcd-") }
+func (c Call) NeedsEtcd() bool { return c.Is("etcd") || strings.HasPrefix(string(c.Recipe()), "etcd-") }
 
 // Call renders an action. It returns false if a [Template] does not apply here, or an argument cannot be pasted safely.
 func (p Place) Call(action edit.Action) (Line, bool) {

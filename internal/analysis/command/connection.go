@@ -8,6 +8,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -62,7 +63,8 @@ var wrappers = []string{"sudo", "env", "xargs", "timeout", "watch"}
 
 // actsOnNode reports whether a call is one that the operator takes to a node, whose files then select the cluster.
 func actsOnNode(args []string) bool {
-	return len(args) > 2 && args[0] == "ktriage" && slices.Contains([]string{"etcd-member-replace", "etcd-restore", "restore-runbook"}, args[2])
+	subcommands := []string{string(edit.ReplaceMember), edit.RestoreCommand, "restore-runbook"}
+	return len(args) > 2 && args[0] == "ktriage" && slices.Contains(subcommands, args[2])
 }
 
 // Command adds the flags to every kubectl, ktriage and etcdctl call of a shell command, including those in pipelines

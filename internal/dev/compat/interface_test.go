@@ -21,7 +21,7 @@ func TestCommandsAndFlags(t *testing.T) {
 		got := "\n" + ktriage(t, 0, strings.Fields("__complete "+command+" -")...)
 		if command == "fix" || command == "plan" { // each recipe offers its own flags
 			for _, r := range remediate.Recipes {
-				got += ktriage(t, 0, "__complete", command, r.ID, "-")
+				got += ktriage(t, 0, "__complete", command, string(r.ID), "-")
 			}
 		}
 		for flag := range strings.FieldsSeq(flags) {

@@ -70,10 +70,10 @@ var needNoUndo = []remediate.Kind{
 
 func headline(s *layout.Screen, p *remediate.Plan) {
 	if len(p.Steps) == 0 {
-		s.Headline(layout.Strong, "PLAN", p.Recipe+" has nothing to do")
+		s.Headline(layout.Strong, "PLAN", string(p.Recipe)+" has nothing to do")
 		return
 	}
-	title := p.Recipe
+	title := string(p.Recipe)
 	if recipe, ok := remediate.Find(p.Recipe); ok {
 		title = layout.Capitalize(recipe.Title)
 	}

@@ -27,7 +27,7 @@ func WriteRecipes(w io.Writer, rep *report.Report) {
 	}
 	recipes := layout.Table{Title: "All recipes (ktriage plan RECIPE shows the steps of one)", Prose: true}
 	for _, r := range remediate.Recipes {
-		recipes.Add(r.ID, r.Title)
+		recipes.Add(string(r.ID), r.Title)
 	}
 	s.Gap()
 	s.Table(recipes)
