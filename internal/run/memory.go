@@ -22,7 +22,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
-	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -203,7 +203,7 @@ func (f recordFile) write(r *healthy.Record, path string) error {
 		err = os.MkdirAll(f.dir, 0o700)
 	}
 	if err == nil {
-		err = journal.WriteFile(path, b)
+		err = atomicfile.WriteFile(path, b)
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -79,28 +80,18 @@ func recordTo(to RecordOptions) (rec *capture.Recorder, finish func(capture.Meta
 	case to.File == "-":
 		return nil, nil, nil, usererr.Usagef("standard output is taken by the report: name a file, or use ktriage capture -o -")
 	}
-	file, err := os.CreateTemp(filepath.Dir(to.File), ".ktriage-*")
+	draft, err := atomicfile.New(filepath.Dir(to.File))
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	abandon = func() {
-		file.Close()
-		os.Remove(file.Name())
-	}
-	rec = to.recorder(file)
+	rec = to.recorder(draft)
 	finish = func(m capture.Meta) error {
 		if err := rec.Close(m); err != nil {
 			return err
 		}
-		if err := file.Sync(); err != nil {
-			return err
-		}
-		if err := file.Close(); err != nil {
-			return err
-		}
-		return os.Rename(file.Name(), to.File)
+		return draft.Commit(to.File)
 	}
-	return rec, finish, abandon, nil
+	return rec, finish, draft.Discard, nil
 }
 
 func (to RecordOptions) recorder(w io.Writer) *capture.Recorder {

@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/secretfree"
-	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 )
 
 // A textStore is a directory with the content of the configuration files that the local records list, named by their digests.
@@ -69,7 +69,7 @@ func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes, localNode strin
 		if _, isStored := s.read(p.File.Digest); isStored {
 			err = errors.Join(err, os.Chtimes(s.path(p.File.Digest), time.Time{}, r.At))
 		} else if text, ok := nodes.Text(p.File.Digest); ok && mayStore(p, text, localNode) {
-			err = errors.Join(err, os.MkdirAll(string(s), 0o700), journal.WriteFile(s.path(p.File.Digest), []byte(text)))
+			err = errors.Join(err, os.MkdirAll(string(s), 0o700), atomicfile.WriteFile(s.path(p.File.Digest), []byte(text)))
 		}
 	}
 	entries, _ := os.ReadDir(string(s)) // it does not exist until a run has seen a node

@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
@@ -202,12 +203,11 @@ func saveObject(path string, raw []byte) error {
 	if err := e.Encode(o); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".saved-*") // mode 0600
+	f, err := atomicfile.New(filepath.Dir(path))
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name())
-	defer f.Close()
+	defer f.Discard()
 	if _, err := f.Write(b.Bytes()); err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/live/journal"
 )
 
 // What is kept of the revisions that were seen: as many as a run an hour makes
@@ -54,7 +54,7 @@ func sights(dir, cluster string, now edit.Sight) (seen []edit.Sight) {
 		}
 	}
 	if os.MkdirAll(dir, 0o700) == nil {
-		journal.WriteFile(path, b.Bytes()) // a plan does not depend on it
+		atomicfile.WriteFile(path, b.Bytes()) // a plan does not depend on it
 	}
 	return seen
 }

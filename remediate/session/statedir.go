@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/live/boltfile"
-	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -46,7 +46,7 @@ func (s *Session) defragRate(cluster string) float64 {
 func (s *Session) rememberDefragRate(cluster string, records []remediate.Record) {
 	m := measuredRate{At: s.Now().UTC(), SecondsPerByte: remediate.DefragRate(records)}
 	if b, err := json.Marshal(m); err == nil && m.SecondsPerByte > 0 {
-		journal.WriteFile(s.rateFile(cluster), b) // without it, the next plan assumes the default
+		atomicfile.WriteFile(s.rateFile(cluster), b) // without it, the next plan assumes the default
 	}
 }
 
@@ -84,5 +84,5 @@ func SavePlan(path string, p *remediate.Plan) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFile(path, b)
+	return atomicfile.WriteFile(path, b)
 }

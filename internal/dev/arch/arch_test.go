@@ -30,7 +30,7 @@ func orchestrates(path string) bool {
 
 // local lists the other packages that may touch files or serve HTTP.
 var local = []string{
-	"cmd", "internal/cli/docgen", "internal/config/settings", "internal/dev", "internal/parse/lazyregexp",
+	"cmd", "internal/atomicfile", "internal/cli/docgen", "internal/config/settings", "internal/dev", "internal/parse/lazyregexp",
 	"internal/report/publish/exporter", "internal/report/publish/runs", "internal/report/view/tui",
 }
 

@@ -12,7 +12,7 @@ var stages = []struct {
 	dirs []string
 }{
 	{"vocabulary and parsers", []string{
-		"internal/kube", "internal/parse", "internal/model", "internal/ui",
+		"internal/atomicfile", "internal/kube", "internal/parse", "internal/model", "internal/ui",
 		"collectors/.", "collectors/metrics", "collectors/objects", "collectors/redact", // the types of facts, and the readers of replies
 		"checks/.", "checks/condition", "checks/effect", // the types of checks, findings and remedies
 	}},

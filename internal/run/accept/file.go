@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 )
 
 // A File is the path of a ktriage.yaml. It need not exist.
@@ -49,7 +49,11 @@ func replace(path string, content []byte) error {
 	if err = errors.Join(err, old.Close()); err != nil {
 		return err
 	}
-	return journal.WriteFileWith(path, content, func(f *os.File) error {
+	draft, err := atomicfile.New(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	return draft.Save(path, content, func(f *os.File) error {
 		return errors.Join(keepOwner(f, info), f.Chmod(info.Mode().Perm()))
 	})
 }

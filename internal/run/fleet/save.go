@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/report/render"
 )
 
@@ -28,7 +28,7 @@ func (o Options) save(ms []Member) error {
 		if err := render.JSON(&b, m.Report); err != nil {
 			return err
 		}
-		errs = append(errs, journal.WriteFile(filepath.Join(o.Dir, fileName(m.Context, taken)), b.Bytes()))
+		errs = append(errs, atomicfile.WriteFile(filepath.Join(o.Dir, fileName(m.Context, taken)), b.Bytes()))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("--reports: %w", err)

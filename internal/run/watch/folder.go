@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -24,11 +25,11 @@ type folder struct {
 }
 
 // temp creates a file in the directory, and the directory if it is missing.
-func (f folder) temp() (*os.File, error) {
+func (f folder) temp() (*atomicfile.Draft, error) {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return nil, err
 	}
-	return os.CreateTemp(f.dir, ".ktriage-*")
+	return atomicfile.New(f.dir)
 }
 
 // check returns an error if a capture could not be saved.
@@ -46,15 +47,15 @@ func (f folder) save(start time.Time, write func(io.Writer) error) (string, erro
 	if err != nil {
 		return "", err
 	}
-	defer os.Remove(file.Name())
-	if err := errors.Join(write(file), file.Sync(), file.Close()); err != nil {
+	defer file.Discard()
+	if err := write(file); err != nil {
 		return "", err
 	}
 	base := filepath.Join(f.dir, "episode-"+start.UTC().Format("20060102T150405Z"))
 	for n, path := 2, base+".tar.gz"; ; n, path = n+1, fmt.Sprintf("%s-%d.tar.gz", base, n) {
 		switch _, err := os.Lstat(path); {
 		case errors.Is(err, fs.ErrNotExist):
-			return path, os.Rename(file.Name(), path)
+			return path, file.Commit(path)
 		case err != nil:
 			return "", err
 		}

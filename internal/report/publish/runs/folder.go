@@ -22,6 +22,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/atomicfile"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
@@ -36,7 +37,7 @@ const (
 	// of metrics only, as a textfile collector reads all that it finds.
 	sub = "runs"
 	// unfinished is what the names of files begin with that are being written.
-	unfinished = ".ktriage-"
+	unfinished = atomicfile.Prefix
 	// Shown is how many runs the page over time tells: each is read for it.
 	Shown = 120
 	// drawn is over how many runs the page of one draws its vitals.
@@ -250,29 +251,11 @@ func (f *Folder) write(name string, body func(io.Writer) error) error {
 	if err := body(&b); err != nil {
 		return fmt.Errorf("write %s: %w", filepath.Join(f.path, name), err)
 	}
-	dir, base := path.Split(name)
-	var temp string
-	var file *os.File
-	for n := os.Getpid(); ; n++ {
-		var err error
-		temp = fmt.Sprintf("%s%s%s-%d", dir, unfinished, base, n)
-		if file, err = f.root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, f.modeOf(name)); err == nil {
-			break
-		} else if !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-	}
-	_, err := file.Write(b.Bytes())
-	// On the disk before it takes its place: after a power cut there is the old
-	// file or the new one.
-	err = errors.Join(err, file.Sync(), file.Close())
-	if err == nil {
-		err = f.root.Rename(temp, name)
-	}
+	draft, err := atomicfile.Create(f.root, atomicfile.NameIn(path.Dir(name)), f.modeOf(name))
 	if err != nil {
-		_ = f.root.Remove(temp)
+		return err
 	}
-	return err
+	return draft.Save(name, b.Bytes(), nil)
 }
 
 // retain takes away the oldest runs beyond keep, and what killed runs have left.
