@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/shirou/gopsutil/v3/disk"
+
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 )
@@ -21,14 +23,14 @@ func (s *Source) askDisk(way, rest string) (*collectors.Reply, *collectors.Gap) 
 	if s.config.HostRoot != "" {
 		path = filepath.Join(s.config.HostRoot, path)
 	}
-	free, size, err := room(path)
+	usage, err := disk.Usage(path)
 	if err != nil {
 		return nil, collectors.Gapf(collectors.OutOfScope, "%s cannot be seen from here: %v", path, err)
 	}
 	return asJSON(way, struct {
-		Free int64 `json:"free"`
-		Size int64 `json:"size"`
-	}{free, size})
+		Free uint64 `json:"free"`
+		Size uint64 `json:"size"`
+	}{usage.Total - usage.Used, usage.Total})
 }
 
 func isOurs(addr string) bool {

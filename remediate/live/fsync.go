@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/shirou/gopsutil/v3/disk"
 )
 
 // The test of syncs is the one that etcd's hardware guide names: 22 MiB, written
@@ -151,4 +153,13 @@ func (t FsyncTest) Do(ctx context.Context) (r FsyncResult, err error) {
 			return r, nil
 		}
 	}
+}
+
+// room returns how many bytes this user can still write to the file system of a directory.
+func room(dir string) (int64, error) {
+	usage, err := disk.Usage(dir)
+	if err != nil {
+		return 0, err
+	}
+	return int64(usage.Free), nil
 }

@@ -55,7 +55,6 @@ func (a *Actuator) save(ctx context.Context, x remediate.Action) (remediate.Outc
 	}
 	defer c.Close()
 	switch free, err := room(filepath.Dir(path)); {
-	case errors.Is(err, errors.ErrUnsupported): // Kubernetes runs no etcd on such a system, so a full disk only fails the snapshot
 	case err != nil:
 		return nil, fmt.Errorf("read the free space of %s: %w", filepath.Dir(path), err)
 	case float64(free) < roomFor*float64(c.status.DbSize):

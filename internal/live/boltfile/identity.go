@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/shirou/gopsutil/v3/disk"
+
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
@@ -110,7 +112,6 @@ func checkRoomForCopy(database *os.File, freeIn func(dir string) (int64, error))
 		return err
 	}
 	switch free, err := freeIn(os.TempDir()); {
-	case errors.Is(err, errors.ErrUnsupported): // Kubernetes runs no etcd on such a system
 	case err != nil:
 		return fmt.Errorf("read the free space of %s: %w", os.TempDir(), err)
 	case free < info.Size()+walReserve:
@@ -167,4 +168,12 @@ func field(b []byte, numbers ...int) []byte {
 		b = m[n].bytes
 	}
 	return b
+}
+
+func freeBytes(dir string) (int64, error) {
+	usage, err := disk.Usage(dir)
+	if err != nil {
+		return 0, err
+	}
+	return int64(usage.Free), nil
 }
