@@ -7,6 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/xhit/go-str2duration/v2"
 )
 
 // A Unit says what a threshold is a number of. It is kept in base units.
@@ -104,23 +107,16 @@ func (u Unit) parse(s string) (float64, error) {
 			return cut("%", 0.01)
 		}
 	case InSeconds:
-		if strings.HasSuffix(s, "d") {
-			return cut("d", 24*3600)
-		}
-		d, err := time.ParseDuration(s)
+		d, err := str2duration.ParseDuration(s)
 		return d.Seconds(), err
 	case InRate:
 		if strings.HasSuffix(s, "/s") {
 			return cut("/s", 1)
 		}
 	case InBytes:
-		for _, size := range []struct {
-			name   string
-			factor float64
-		}{{"KiB", 1 << 10}, {"MiB", 1 << 20}, {"GiB", 1 << 30}, {"TiB", 1 << 40}, {"kB", 1e3}, {"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"Ki", 1 << 10}, {"Mi", 1 << 20}, {"Gi", 1 << 30}, {"Ti", 1 << 40}} {
-			if strings.HasSuffix(s, size.name) {
-				return cut(size.name, size.factor)
-			}
+		if !strings.Contains(s, ",") { // "1,5GiB" would be read as 15 GiB
+			n, err := humanize.ParseBytes(s)
+			return float64(n), err
 		}
 	}
 	return 0, strconv.ErrSyntax

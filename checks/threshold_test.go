@@ -21,6 +21,8 @@ func TestUnitsAreReadAsTheyAreWritten(t *testing.T) {
 		{checks.InSeconds, "90s", 90, "1m30s"},
 		{checks.InSeconds, "30d", 30 * 86400, "30d"},
 		{checks.InSeconds, "0.128", 0.128, "128ms"},
+		{checks.InSeconds, "1.5h", 5400, "1h30m"},
+		{checks.InBytes, "1.5 GiB", 3 << 29, "1610612736"},
 		{checks.InBytes, "2GiB", 2 << 30, "2GiB"},
 		{checks.InBytes, "2GB", 2e9, "2000000000"},
 		{checks.InBytes, "4Gi", 4 << 30, "4GiB"},
@@ -39,7 +41,7 @@ func TestUnitsAreReadAsTheyAreWritten(t *testing.T) {
 		}
 	}
 	for _, u := range []checks.Unit{checks.InRatio, checks.InSeconds, checks.InBytes, checks.InRate, checks.InNumber} {
-		for _, in := range []string{"", "x", "NaN", "Inf", "-1", "1e999", "10%%", "5 minutes"} {
+		for _, in := range []string{"", "x", "NaN", "Inf", "-1", "1e999", "10%%", "5 minutes", "1,5GiB", "-1GiB", "-1d"} {
 			if x, err := u.Parse(in); err == nil {
 				t.Errorf("%s %q: got %v", u, in, x)
 			}

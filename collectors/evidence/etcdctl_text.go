@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -218,13 +220,11 @@ func alarmsIn(s string) []string {
 	return out
 }
 
-// size reads "25 kB" or "1.2 GB", as go-humanize writes bytes.
+// size reads "25 kB" or "1.2 GB", as etcdctl prints sizes. It returns 0 for anything else.
 func size(s string) int64 {
-	num, unit, _ := strings.Cut(strings.TrimSpace(s), " ")
-	x, err := strconv.ParseFloat(num, 64)
-	factor, ok := map[string]float64{"": 1, "B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}[unit]
-	if x *= factor; err != nil || !ok || !(x >= 0 && x < math.MaxInt64/2) {
+	n, err := humanize.ParseBytes(strings.TrimSpace(s))
+	if err != nil || n >= math.MaxInt64/2 {
 		return 0
 	}
-	return int64(x)
+	return int64(n)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/xhit/go-str2duration/v2"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/ktriage/ktriage/collectors/live"
@@ -98,12 +99,7 @@ type sinceValue struct {
 func (v sinceValue) Set(s string) error {
 	*v.Time, *v.last = time.Time{}, 0
 	length := strings.TrimSuffix(strings.TrimPrefix(s, "-"), " ago")
-	d, err := time.ParseDuration(length)
-	if days, ok := strings.CutSuffix(length, "d"); ok {
-		var n uint64
-		n, err = strconv.ParseUint(days, 10, 16)
-		d = time.Duration(n) * 24 * time.Hour
-	}
+	d, err := str2duration.ParseDuration(length)
 	if err == nil && d > 0 {
 		*v.last = d
 	} else if err := v.timeValue.Set(s); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/xhit/go-str2duration/v2"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ktriage/ktriage/internal/report"
@@ -171,12 +172,13 @@ func formatExpiry(t time.Time) string {
 
 // ParseUntil reads an expiry as the file has it, or a number of days or a duration from now, such as 30d or 12h.
 func ParseUntil(s string, now time.Time) (time.Time, error) {
-	const mostDays = 10 * 366
+	const day = 24 * time.Hour
 	until, err := parseExpiry(s)
-	if days, notNumber := strconv.Atoi(strings.TrimSuffix(s, "d")); notNumber == nil && strings.HasSuffix(s, "d") && days > 0 && days <= mostDays {
-		until, err = now.UTC().Truncate(24*time.Hour).AddDate(0, 0, days+1), nil
-	} else if d, notDuration := time.ParseDuration(s); notDuration == nil {
+	if d, notDuration := str2duration.ParseDuration(s); notDuration == nil {
 		until, err = now.Add(d).Truncate(time.Second), nil
+		if strings.HasSuffix(s, "d") && d > 0 {
+			until = until.UTC().Truncate(day).Add(day) // the last day counts in full
+		}
 	}
 	switch {
 	case err != nil:

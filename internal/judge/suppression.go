@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"path"
 	"strings"
 	"time"
 
@@ -59,23 +60,11 @@ func until(t time.Time) string {
 // Ends tells until when the suppression holds.
 func (s Suppression) Ends() string { return until(s.Expires) }
 
+// onlyStar escapes a pattern for path.Match, so that only * is special. It hides slashes, which * would not match.
+var onlyStar = strings.NewReplacer(`\`, `\\`, "?", `\?`, "[", `\[`, "/", "\x00")
+
 // Glob reports whether a pattern, in which * stands for any text, is all of s.
 func Glob(pattern, s string) bool {
-	parts := strings.Split(pattern, "*")
-	if len(parts) == 1 {
-		return pattern == s
-	}
-	s, ok := strings.CutPrefix(s, parts[0])
-	if !ok {
-		return false
-	}
-	last := parts[len(parts)-1]
-	for _, p := range parts[1 : len(parts)-1] {
-		i := strings.Index(s, p)
-		if i < 0 {
-			return false
-		}
-		s = s[i+len(p):]
-	}
-	return strings.HasSuffix(s, last)
+	matches, _ := path.Match(onlyStar.Replace(pattern), strings.ReplaceAll(s, "/", "\x00")) // an escaped pattern is valid
+	return matches
 }

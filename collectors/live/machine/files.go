@@ -24,6 +24,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/spelling"
 )
 
 // files inspects the files that the command lines name. It keeps certificates, a kubeconfig's
@@ -240,11 +241,5 @@ func oneTypoApart(a, b string) bool {
 	if a == "" || b == "" || a[0] != b[0] {
 		return false // sa.key is not a typo of ca.key
 	}
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return max(len(a), len(b)) == 1 || len(a) == 2 && b == a[1:]+a[:1]
+	return spelling.Distance(a, b) == 1
 }

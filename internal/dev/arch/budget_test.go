@@ -10,7 +10,7 @@ import (
 // number, and says in the commit what the users get for it.
 const (
 	maxPackages = 700 // of others, the standard library included
-	maxModules  = 78
+	maxModules  = 81
 )
 
 // bloats are packages that make the linker keep much more than themselves, or every
