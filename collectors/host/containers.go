@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/parse/protomsg"
 )
 
 // A ContainerRuntime is what runs the node's containers, and what it knows of
@@ -86,41 +87,6 @@ var Containers = fact[ContainerRuntime]("host.containers", "control-plane contai
 // maxText is what is kept of a runtime's word on an exit.
 const maxText = 512
 
-// fields calls f for each field of a message: v is set for numbers, and b for
-// texts and messages.
-func fields(msg []byte, f func(n protowire.Number, v uint64, b []byte)) error {
-	for len(msg) > 0 {
-		num, typ, n := protowire.ConsumeTag(msg)
-		if n < 0 {
-			return protowire.ParseError(n)
-		}
-		msg = msg[n:]
-		switch typ {
-		case protowire.VarintType:
-			v, n := protowire.ConsumeVarint(msg)
-			if n < 0 {
-				return protowire.ParseError(n)
-			}
-			f(num, v, nil)
-			msg = msg[n:]
-		case protowire.BytesType:
-			b, n := protowire.ConsumeBytes(msg)
-			if n < 0 {
-				return protowire.ParseError(n)
-			}
-			f(num, 0, b)
-			msg = msg[n:]
-		default:
-			n := protowire.ConsumeFieldValue(num, typ, msg)
-			if n < 0 {
-				return protowire.ParseError(n)
-			}
-			msg = msg[n:]
-		}
-	}
-	return nil
-}
-
 func text(b []byte) string {
 	s := redact.Prose(string(b))
 	return strings.ToValidUTF8(s[:min(len(s), maxText)], "?")
@@ -144,14 +110,9 @@ func VersionRequest() []byte {
 
 // ReadVersion reads its answer.
 func (r *ContainerRuntime) ReadVersion(b []byte) error {
-	return fields(b, func(n protowire.Number, _ uint64, b []byte) {
-		switch n {
-		case 2:
-			r.Name = text(b)
-		case 3:
-			r.Version = text(b)
-		}
-	})
+	reply := protomsg.Message(b)
+	r.Name, r.Version = text(reply.One(2)), text(reply.One(3))
+	return reply.Check()
 }
 
 // labels of a container that the kubelet made.
@@ -172,63 +133,24 @@ func ListRequest() []byte {
 
 // ReadList reads its answer: the containers that run a component.
 func (r *ContainerRuntime) ReadList(b []byte) error {
-	return fields(b, func(n protowire.Number, _ uint64, b []byte) {
-		if n != 1 {
-			return
+	const id, metadata, containerState, createdAt, labels = 1, 3, 6, 7, 8
+	const attempt = 2 // in the metadata
+	reply := protomsg.Message(b)
+	for _, m := range reply.All(1) {
+		role := Role(m.Entry(labels, labelContainer))
+		if m.Check() != nil || m.Entry(labels, labelNamespace) != "kube-system" || !slices.Contains(Components, role) {
+			continue
 		}
-		var c Container
-		ns := ""
-		err := fields(b, func(n protowire.Number, v uint64, b []byte) {
-			switch n {
-			case 1:
-				c.ID = text(b)
-			case 3:
-				c.Attempt = attempt(b)
-			case 6:
-				c.State = state(v)
-			case 7:
-				c.Created = moment(v)
-			case 8:
-				k, v := pair(b)
-				switch k {
-				case labelContainer:
-					c.Role = Role(v)
-				case labelPod:
-					c.Pod = v
-				case labelNamespace:
-					ns = v
-				}
-			}
+		r.Containers = append(r.Containers, Container{
+			ID:      text(m.One(id)),
+			Role:    role,
+			Pod:     text([]byte(m.Entry(labels, labelPod))),
+			Attempt: int(uint32(m.One(metadata).Number(attempt))),
+			State:   cmp.Or(state(m.Number(containerState)), Created),
+			Created: moment(m.Number(createdAt)),
 		})
-		if err == nil && ns == "kube-system" && slices.Contains(Components, c.Role) {
-			if c.State == "" {
-				c.State = Created // zero is not written
-			}
-			r.Containers = append(r.Containers, c)
-		}
-	})
-}
-
-func attempt(b []byte) (n int) {
-	_ = fields(b, func(f protowire.Number, v uint64, _ []byte) {
-		if f == 2 {
-			n = int(uint32(v))
-		}
-	})
-	return n
-}
-
-// pair reads an entry of a map of texts.
-func pair(b []byte) (k, v string) {
-	_ = fields(b, func(n protowire.Number, _ uint64, b []byte) {
-		switch n {
-		case 1:
-			k = text(b)
-		case 2:
-			v = text(b)
-		}
-	})
-	return k, v
+	}
+	return reply.Check()
 }
 
 // StatusRequest is the request of runtime.v1.RuntimeService/ContainerStatus.
@@ -238,29 +160,14 @@ func StatusRequest(id string) []byte {
 
 // ReadStatus reads its answer.
 func (c *Container) ReadStatus(b []byte) error {
-	var inner error
-	err := fields(b, func(n protowire.Number, _ uint64, b []byte) {
-		if n != 1 {
-			return
-		}
-		inner = fields(b, func(n protowire.Number, v uint64, b []byte) {
-			switch n {
-			case 3:
-				c.State = state(v)
-			case 5:
-				c.Started = moment(v)
-			case 6:
-				c.Finished = moment(v)
-			case 7:
-				c.Exit = int(int32(v))
-			case 10:
-				c.Reason = text(b)
-			case 11:
-				c.Message = text(b)
-			case 15:
-				c.Log = text(b)
-			}
-		})
-	})
-	return cmp.Or(err, inner)
+	const containerState, startedAt, finishedAt, exitCode, reason, message, logPath = 3, 5, 6, 7, 10, 11, 15
+	reply := protomsg.Message(b)
+	status := reply.One(1)
+	if status.One(containerState) != nil {
+		c.State = state(status.Number(containerState))
+	}
+	c.Started, c.Finished = moment(status.Number(startedAt)), moment(status.Number(finishedAt))
+	c.Exit = int(int32(status.Number(exitCode)))
+	c.Reason, c.Message, c.Log = text(status.One(reason)), text(status.One(message)), text(status.One(logPath))
+	return cmp.Or(reply.Check(), status.Check())
 }

@@ -24,6 +24,18 @@ func (m Message) All(field protowire.Number) (values []Message) {
 	return values
 }
 
+// Check returns an error if a field is damaged. It does not look into nested messages.
+func (m Message) Check() error {
+	for len(m) > 0 {
+		_, _, n := protowire.ConsumeField(m)
+		if n < 0 {
+			return protowire.ParseError(n)
+		}
+		m = m[n:]
+	}
+	return nil
+}
+
 // One returns the first value of a field.
 func (m Message) One(field protowire.Number) Message { return append(m.All(field), nil)[0] }
 

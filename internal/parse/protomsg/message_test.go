@@ -16,6 +16,9 @@ func TestFields(t *testing.T) {
 	if got := m.Entry(2, "b"); got != "y" || len(m.All(2)) != 2 {
 		t.Errorf("Entry(2, b) = %q among %d entries, want y among 2", got, len(m.All(2)))
 	}
+	if m.Check() == nil || Message(number+entries).Check() != nil {
+		t.Error("Check must reject only the message that is cut short")
+	}
 	if m.One(3) != nil || m.Number(4) != 0 || m.Entry(2, "c") != "" {
 		t.Errorf("damaged or missing fields read as %q, %d and %q", m.One(3), m.Number(4), m.Entry(2, "c"))
 	}
