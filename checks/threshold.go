@@ -216,12 +216,9 @@ func written(x float64, limit string) bool {
 }
 
 func (p *Pass) reads(t *Threshold) {
-	for _, have := range p.check.Thresholds {
-		if have == t {
-			return
-		}
+	if !slices.Contains(p.check.Thresholds, t) {
+		panic(fmt.Sprintf("check %s reads the threshold %s, which its Thresholds do not list", p.check.ID, t.Name))
 	}
-	panic(fmt.Sprintf("check %s reads the threshold %s, which its Thresholds do not list", p.check.ID, t.Name))
 }
 
 // Limits are the latencies of those that have a threshold, as it is now.

@@ -163,3 +163,9 @@ type Cost struct {
 	Bytes        int64 `json:"bytes"`        // received, as transferred
 	PeakInFlight int   `json:"peakInFlight"` // the most requests at one time
 }
+
+// ListOf returns the request for the objects under a path of the Kubernetes API.
+func ListOf(path string) Request { return Request{Verb: List, URL: "kube:" + path} }
+
+// FirstListOf is [ListOf] at the start of the sampling window.
+func FirstListOf(path string) Request { return Request{Verb: List, URL: "kube:" + path, Sample: First} }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed config_drift.md
@@ -63,11 +64,11 @@ func configDrift(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case len(missing) > 0:
-			v = p.Warn(t, "%s missing: %s", verb(len(missing), "a suggested priority level is", "suggested priority levels are"), checks.List(missing, 4))
+			v = p.Warn(t, "%s missing: %s", phrase.Agree(len(missing), "a suggested priority level is", "suggested priority levels are"), checks.List(missing, 4))
 		case len(nowhere) > 0:
-			v = p.Warn(t, "%s to a priority level that does not exist: %s", verb(len(nowhere), "a FlowSchema refers", "FlowSchemas refer"), checks.List(nowhere, 4))
+			v = p.Warn(t, "%s to a priority level that does not exist: %s", phrase.Agree(len(nowhere), "a FlowSchema refers", "FlowSchemas refer"), checks.List(nowhere, 4))
 		case len(c.Kept) > 0:
-			v = p.Info(t, "%s excluded from automatic updates: %s", verb(len(c.Kept), "an object is", "objects are"), checks.List(c.Kept, 4))
+			v = p.Info(t, "%s excluded from automatic updates: %s", phrase.Agree(len(c.Kept), "an object is", "objects are"), checks.List(c.Kept, 4))
 		default:
 			v = p.OK(t, "%s and %s, including all suggested ones", checks.Count(len(c.Levels), "priority level"), checks.Count(len(c.Schemas), "flow schema"))
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // healthSince is the minor version that brought /livez and /readyz.
@@ -46,5 +47,5 @@ func failed(h apiserver.Health) string {
 	if len(h.Failed) == 0 {
 		return "a check that it does not name fails"
 	}
-	return fmt.Sprintf("its %s %s", checks.List(h.Failed, 3), verb(len(h.Failed), "check fails", "checks fail"))
+	return fmt.Sprintf("its %s %s", checks.List(h.Failed, 3), phrase.Agree(len(h.Failed), "check fails", "checks fail"))
 }

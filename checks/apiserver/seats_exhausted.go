@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed seats_exhausted.md
@@ -113,5 +114,5 @@ func waiting(n float64) string {
 	if n == 0 {
 		return "no request waits"
 	}
-	return fmt.Sprintf("%s %s", checks.Count(n, "request"), verb(int(n), "waits", "wait"))
+	return fmt.Sprintf("%s %s", checks.Count(n, "request"), phrase.Agree(int(n), "waits", "wait"))
 }

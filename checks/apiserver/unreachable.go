@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/access"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed unreachable.md
@@ -85,7 +86,7 @@ func judgeInstance(p *checks.Pass, a apiserver.Attempt, all []apiserver.Attempt,
 	t := target(a.Instance)
 	status, others := checks.Critical, "no other instance responds"
 	if len(answering) > 0 {
-		status, others = checks.Warning, checks.List(answering, 3)+" "+verb(len(answering), "answers", "answer")
+		status, others = checks.Warning, checks.List(answering, 3)+" "+phrase.Agree(len(answering), "answers", "answer")
 	} else if front.Outcome.Reached() {
 		status, others = checks.Warning, "the load balancer still responds"
 	}
@@ -138,7 +139,7 @@ func judgeFront(p *checks.Pass, t collectors.Target, a apiserver.Attempt, fleet 
 	case a.Outcome.Down() && versionGap == nil:
 		recordFailure(p.Warn(t, "unreachable at %s some of the time (%s)", server, a.Outcome), a)
 	case len(elsewhere) > 0 && (a.Outcome.Down() || a.Outcome == apiserver.NoWay):
-		v := p.Warn(t, "unreachable at %s: %s, while %s %s directly", server, a.Outcome, checks.List(elsewhere, 3), verb(len(elsewhere), "answers", "answer"))
+		v := p.Warn(t, "unreachable at %s: %s, while %s %s directly", server, a.Outcome, checks.List(elsewhere, 3), phrase.Agree(len(elsewhere), "answers", "answer"))
 		recordFailure(v, a).Mark("load-balancer")
 	case a.Outcome.Down() || a.Outcome == apiserver.NoWay && etcdMember != "":
 		v := p.Critical(t, "unreachable at %s: %s", server, a.Outcome)

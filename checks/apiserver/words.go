@@ -17,14 +17,6 @@ func target(i apiserver.Instance) collectors.Target {
 	return collectors.Target{Component: collectors.APIServer, Name: i.Name, Node: i.Node}
 }
 
-// verb returns the form of a verb for a number of subjects.
-func verb(n int, one, many string) string {
-	if n == 1 {
-		return one
-	}
-	return many
-}
-
 // why says in brackets why a pod is not ready, as far as it tells.
 func why(p cluster.Instance) string {
 	switch {

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed watch_backlog.md
@@ -58,9 +59,9 @@ func watchBacklog(p *checks.Pass) {
 		var v *checks.Verdict
 		switch {
 		case behind && w.Slow.Looks > 1:
-			v = p.Warn(m, "watches have a backlog, as %.0f of %s %s slow throughout the run and at least %s", slow, checks.Count(w.Open, "watcher"), are(slow), waitingEvents(pending))
+			v = p.Warn(m, "watches have a backlog, as %.0f of %s %s slow throughout the run and at least %s", slow, checks.Count(w.Open, "watcher"), phrase.Agree(slow, "is", "are"), waitingEvents(pending))
 		case behind:
-			v = p.Info(m, "watches have a backlog in a single measurement, as %.0f of %s %s slow and %s", slow, checks.Count(w.Open, "watcher"), are(slow), waitingEvents(pending))
+			v = p.Info(m, "watches have a backlog in a single measurement, as %.0f of %s %s slow and %s", slow, checks.Count(w.Open, "watcher"), phrase.Agree(slow, "is", "are"), waitingEvents(pending))
 		default:
 			v = p.OK(m, "%.0f of %s slow; %s", w.Slow.Last, checks.Count(w.Open, "watcher"), waitingEvents(w.Pending.Last))
 		}
@@ -75,11 +76,4 @@ func waitingEvents(n float64) string {
 		return "1 event is pending"
 	}
 	return checks.Count(n, "event") + " are pending"
-}
-
-func are(n float64) string {
-	if n == 1 {
-		return "is"
-	}
-	return "are"
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -67,7 +68,7 @@ func dns(p *checks.Pass, t collectors.Target) string {
 		return resolves(p, t, r)
 	case nodes.Count == 0:
 		return lacking("the cluster has no nodes", nodesGap)
-	case now(p).Sub(r.Created) < settle:
+	case clock.Server(p).Sub(r.Created) < settle:
 		return "the DNS Service has just been created"
 	case len(r.Unready) == 0 && a.Whole && a.DNSPods == 0 && r.Namespace == "kube-system":
 		p.Critical(t, "the DNS Service %s has no endpoints, because no CoreDNS or kube-dns pod exists", r.ID()).About(clusterDNS).OnlyRemedy(showDNS, restoreDNS)

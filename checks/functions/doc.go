@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
@@ -67,12 +68,6 @@ func works(p *checks.Pass, t collectors.Target, format string, a ...any) *checks
 	return p.OK(t, format, a...).During(p.Now(), p.Now())
 }
 
-// now is the cluster's clock, by which objects are dated. It needs cluster.Clock.
-func now(p *checks.Pass) time.Time {
-	skew, _ := checks.One(p, cluster.Clock)
-	return p.Now().Add(skew)
-}
-
 // lastStart is when a process with one of the roles last started. It needs cluster.Instances.
 func lastStart(p *checks.Pass, roles ...cluster.Role) (last time.Time) {
 	all, _ := checks.One(p, cluster.Instances)
@@ -87,7 +82,7 @@ func lastStart(p *checks.Pass, roles ...cluster.Role) (last time.Time) {
 // lately reports what happened to a pod as a success, unless that is too old or a process on its path has restarted since,
 // perhaps with other settings.
 func lately(p *checks.Pass, t collectors.Target, l functions.Latest, gap *collectors.Gap, done string, path ...cluster.Role) (unexercised string) {
-	age := max(0, now(p).Sub(l.At))
+	age := max(0, clock.Server(p).Sub(l.At))
 	switch {
 	case gap != nil || age > recent:
 		return lacking(fmt.Sprintf("no pod was %s in the last %s", done, checks.Span(recent)), gap) + "; " + byProbe

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -43,15 +44,15 @@ func reconcile(p *checks.Pass, t collectors.Target) string {
 	work, _ := checks.One(p, controllers.Work)
 	// deployment-generation-lag reports the changes that have waited for over a minute.
 	reported := slices.ContainsFunc(work.Generations, func(b controllers.Backlog) bool { return b.Behind > 0 })
-	restarting := now(p).Sub(lastStart(p, cluster.RoleControllers, cluster.RoleAPIServer)) < controllers.Patience
-	if late := changedBefore(work.Recent, now(p).Add(-sharedSettle)); len(late) >= manyChanges && !reported && !restarting {
+	restarting := clock.Server(p).Sub(lastStart(p, cluster.RoleControllers, cluster.RoleAPIServer)) < controllers.Patience
+	if late := changedBefore(work.Recent, clock.Server(p).Add(-sharedSettle)); len(late) >= manyChanges && !reported && !restarting {
 		p.Warn(t, "%s have waited over %s for their controller, such as %s %s",
 			checks.Count(len(late), "new or changed workload"), checks.Span(sharedSettle), late[0].Kind, late[0].Name)
 		return ""
 	}
-	for _, x := range changedBefore(work.Recent, now(p).Add(-inFlight)) {
+	for _, x := range changedBefore(work.Recent, clock.Server(p).Add(-inFlight)) {
 		if !a.Created.At.After(x.At) {
-			return fmt.Sprintf("%s %s has waited %s for its controller", x.Kind, x.Name, checks.Span(now(p).Sub(x.At)))
+			return fmt.Sprintf("%s %s has waited %s for its controller", x.Kind, x.Name, checks.Span(clock.Server(p).Sub(x.At)))
 		}
 	}
 	return lately(p, t, a.Created, gap, "created by its controller", cluster.RoleControllers)

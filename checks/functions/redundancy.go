@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
@@ -41,14 +42,14 @@ func redundancy(p *checks.Pass, t collectors.Target) (unexercised string) {
 			case i.Role != role:
 			case i.Ready:
 				ready++
-			case !i.Unready.IsZero() && now(p).Sub(i.Unready) > restart:
+			case !i.Unready.IsZero() && clock.Server(p).Sub(i.Unready) > restart:
 				down = append(down, i)
 			}
 		}
 		switch {
 		case ready == 1 && len(down) > 0:
 			t := collectors.Target{Component: t.Component, Name: string(role)}
-			p.Warn(t, "%s has no standby: %s has not been ready for %s", role, down[0].Pod, checks.Span(now(p).Sub(down[0].Unready))).
+			p.Warn(t, "%s has no standby: %s has not been ready for %s", role, down[0].Pod, checks.Span(clock.Server(p).Sub(down[0].Unready))).
 				About(condition.Ref{Kind: condition.RefCluster}).On(condition.Program(role), down[0].Node).During(down[0].Unready, time.Time{})
 			judged = true
 		case ready == 0:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
@@ -87,7 +88,7 @@ func misrouted(p *checks.Pass) bool {
 	all, gap := checks.One(p, cluster.Instances)
 	down := func(i cluster.Instance) bool { return i.Role == cluster.RoleAPIServer && !i.Ready }
 	started := lastStart(p, cluster.RoleAPIServer)
-	return !from.Pod && api.TargetFailed() && dns == nil && gap == nil && !slices.ContainsFunc(all, down) && now(p).Sub(started) > endpointsLag
+	return !from.Pod && api.TargetFailed() && dns == nil && gap == nil && !slices.ContainsFunc(all, down) && clock.Server(p).Sub(started) > endpointsLag
 }
 
 // proxyFails reports the nodes whose kube-proxy does not follow the Services, and whether there are any.
@@ -103,7 +104,7 @@ func proxyFails(p *checks.Pass, t collectors.Target) (fails bool) {
 		c := a.Proxies[node]
 		i := slices.IndexFunc(failing, func(x collectors.Answer[functions.Errors]) bool { return x.Target.Node == node })
 		switch {
-		case c.Waiting != "" && now(p).Sub(c.Created) > settle:
+		case c.Waiting != "" && clock.Server(p).Sub(c.Created) > settle:
 			v := p.Warn(nodeTarget(node), "kube-proxy is not running (%s)", c.Waiting).WithEffect("changes to Services have no effect on this node").
 				On(condition.KubeProxy, node)
 			if isStarting := c.Waiting == "ContainerCreating" || c.Waiting == "PodInitializing"; !isStarting {
@@ -128,6 +129,6 @@ func failingProxies(p *checks.Pass) []collectors.Answer[functions.Errors] {
 	restart := lastStart(p, cluster.RoleAPIServer, cluster.RoleEtcd)
 	return slices.DeleteFunc(all, func(a collectors.Answer[functions.Errors]) bool {
 		e := a.Value
-		return e.Count < retried || e.Last.Sub(e.First) < persist || e.Last.Sub(restart) < settle || now(p).Sub(e.Last) > longestRetry
+		return e.Count < retried || e.Last.Sub(e.First) < persist || e.Last.Sub(restart) < settle || clock.Server(p).Sub(e.Last) > longestRetry
 	})
 }

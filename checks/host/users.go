@@ -41,7 +41,7 @@ func DiskUsers(u host.Usage) string {
 		out = append(out, text)
 	}
 	if u.Blind.Denied > 0 {
-		out = append(out, fmt.Sprintf("no permission to read the I/O of %s: run ktriage as root, with CAP_SYS_PTRACE", processes(u.Blind.Denied)))
+		out = append(out, fmt.Sprintf("no permission to read the I/O of %s: run ktriage as root, with CAP_SYS_PTRACE", checks.Count(u.Blind.Denied, "process")))
 	}
 	return listUsers(u, out, "no process reached "+checks.Bytes(notableBytes)+"/s")
 }
@@ -64,13 +64,6 @@ func listUsers(u host.Usage, users []string, nobody string) string {
 		text += "; processes outside ktriage's PID namespace, or hidden by hidepid, are not visible"
 	}
 	return text
-}
-
-func processes(n int) string {
-	if n == 1 {
-		return "1 process"
-	}
-	return fmt.Sprintf("%d processes", n)
 }
 
 // who names a user: "rsync (PID 300, unit backup.service)". more is added in the parentheses.

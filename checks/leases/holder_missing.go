@@ -2,7 +2,6 @@ package leases
 
 import (
 	_ "embed"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed holder_missing.md
@@ -107,10 +107,7 @@ func podMissing(p *checks.Pass, h leases.Held, l leases.Lease, home leases.Home)
 }
 
 func others(n int) string {
-	if n == 1 {
-		return "1 other replica is ready"
-	}
-	return fmt.Sprintf("%d other replicas are ready", n)
+	return phrase.Counted(n, "other replica is ready", "other replicas are ready")
 }
 
 // sameNode compares a node's name with a host's, of which either may be the

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/leases"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 //go:embed identity_stale.md
@@ -73,7 +74,7 @@ func identityStale(p *checks.Pass) {
 		case 1:
 			renewed = "only 1 identity lease was"
 		}
-		v = p.Warn(leases.All, "%s ready, but %s renewed in the last %s", areReady(run), renewed, checks.Span(identityFresh))
+		v = p.Warn(leases.All, "%s ready, but %s renewed in the last %s", phrase.Counted(run, "API server pod is", "API server pods are"), renewed, checks.Span(identityFresh))
 		if stale := len(ids) - fresh; stale > 0 { // the oldest come first
 			timeline.Since(v, p.Now().Add(-ids[stale-1].Age))
 		}
@@ -87,11 +88,4 @@ func identityStale(p *checks.Pass) {
 		Field: "fresh", Value: checks.CountOf(fresh), Limit: checks.CountOf(run), Floor: true, Source: "kube-apiserver renews them every 10 s",
 	}).
 		Measure(condition.Missing, float64(max(0, run-fresh)))
-}
-
-func areReady(n int) string {
-	if n == 1 {
-		return "1 API server pod is"
-	}
-	return fmt.Sprintf("%d API server pods are", n)
 }

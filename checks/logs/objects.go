@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // heartbeats has the Ready nodes. The times are by each kubelet's clock, like those of its log.
@@ -29,10 +30,8 @@ var heartbeats = &collectors.Fact[map[string]time.Time]{
 						renewed[strings.Clone(o.Name)] = o.Spec.RenewTime.Time
 					}
 				case *corev1.Node:
-					for _, c := range o.Status.Conditions {
-						if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
-							ready[strings.Clone(o.Name)] = c.LastHeartbeatTime.Time
-						}
+					if c := kube.NodeReady(o); c.Status == corev1.ConditionTrue {
+						ready[strings.Clone(o.Name)] = c.LastHeartbeatTime.Time
 					}
 				}
 			},

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
 )
@@ -51,7 +52,7 @@ func reportDetected(p *checks.Pass, h nodes.Health) {
 			status = checks.Critical
 		}
 		t := collectors.Target{Component: collectors.Nodes, Name: n.Name + "/" + n.Condition, Node: n.Name}
-		v := p.Judge(t, status, "%s: %s", d.means, describe(n.Condition, n, now(p))).Quoting(strings.TrimSpace(n.Message)).
+		v := p.Judge(t, status, "%s: %s", d.means, describe(n.Condition, n, clock.Server(p))).Quoting(strings.TrimSpace(n.Message)).
 			About(condition.Ref{Kind: "Node", Name: n.Name, Node: n.Name}).
 			Saw(nodes.Conditions, n.Condition, "True", "False", "node-problem-detector").
 			With(condition.Node, n.Name).Measure(condition.Nodes, 1).

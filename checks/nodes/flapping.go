@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -46,7 +47,7 @@ func flapping(p *checks.Pass) {
 	if !ok {
 		return
 	}
-	at := now(p)
+	at := clock.Server(p)
 	some := slices.DeleteFunc(slices.Clone(h.Changed), func(n nodes.Node) bool {
 		return n.Since.IsZero() || at.Sub(n.Since) >= back || n.Since.Sub(n.Created) < joins
 	})

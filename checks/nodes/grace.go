@@ -51,9 +51,3 @@ func names(ns []nodes.Node) []string {
 	}
 	return out
 }
-
-// now is the time by the API server's clock, as far as that is known.
-func now(p *checks.Pass) time.Time {
-	skew, _ := checks.One(p, cluster.Clock)
-	return p.Now().Add(skew)
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
@@ -59,7 +60,7 @@ func notReady(p *checks.Pass) {
 		p.Nothing(nodes.All, "the cluster has no Node objects")
 		return
 	}
-	at, ready := now(p), h.All-h.Failing-h.Unreported
+	at, ready := clock.Server(p), h.All-h.Failing-h.Unreported
 	var bad, waiting []nodes.Node
 	for _, n := range h.NotReady {
 		switch {
@@ -103,7 +104,7 @@ func readyGrace(h nodes.Health, n nodes.Node, at time.Time) timeline.Grace {
 
 // reportNotReady reports nodes that are all inside, or all past, their grace period.
 func reportNotReady(p *checks.Pass, h nodes.Health, bad []nodes.Node, count int) {
-	at, quiet := now(p), silence(p)
+	at, quiet := clock.Server(p), silence(p)
 	if count > each && len(bad) > 0 {
 		cause, message := readiness(bad[0], at, quiet)
 		if !bad[0].Silent {

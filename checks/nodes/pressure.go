@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -62,7 +63,7 @@ func pressure(p *checks.Pass) {
 			SawAmount(nodes.Conditions, "pressure", checks.CountOf(0), checks.CountOf(0), "")
 		return
 	}
-	at := now(p)
+	at := clock.Server(p)
 	grace := func(ns []nodes.Node) timeline.Grace { // the first has been under pressure longest
 		return timeline.Grace{
 			Age: at.Sub(ns[0].Since), Undated: ns[0].Undated, Wait: p.Span(pressedAt),

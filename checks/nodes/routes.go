@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/nodes"
@@ -44,7 +45,7 @@ func routes(p *checks.Pass) {
 		p.Unknown(nodes.All, gap)
 		return
 	}
-	at := now(p)
+	at := clock.Server(p)
 	bad := slices.DeleteFunc(slices.Clone(h.Unrouted), func(n nodes.Node) bool { return routeGrace(h, n, at).Waiting() })
 	if len(bad) == 0 {
 		bad = h.Unrouted // as advice
@@ -74,7 +75,7 @@ func routeGrace(h nodes.Health, n nodes.Node, at time.Time) timeline.Grace {
 
 // reportUnrouted reports some nodes together. The first has had the condition longest.
 func reportUnrouted(p *checks.Pass, h nodes.Health, bad []nodes.Node) {
-	at, first, all := now(p), bad[0], slices.Sorted(slices.Values(names(bad)))
+	at, first, all := clock.Server(p), bad[0], slices.Sorted(slices.Values(names(bad)))
 	var v *checks.Verdict
 	if len(bad) == 1 {
 		v = p.Warn(target(first.Name), "%s", describe("NetworkUnavailable", first, at)).Quoting(first.Message)

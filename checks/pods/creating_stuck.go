@@ -67,7 +67,7 @@ func creatingStuck(p *checks.Pass) {
 		}
 	}
 	p.Info(pods.All, "%s still starting, the oldest after %s: %s",
-		podsAre(all.Past1h), checks.Span(all.Oldest), checks.List(why, 3)).
+		phrase.Counted(all.Past1h, "pod is", "pods are"), checks.Span(all.Oldest), checks.List(why, 3)).
 		Saw(pods.Pending, "starting for an hour", fmt.Sprint(all.Past1h), checks.Span(startsFor),
 			"kubernetes-mixin KubeContainerWaiting").
 		Number("pods", float64(all.Past1h))
@@ -133,11 +133,4 @@ func failingToStart(p *checks.Pass) bool {
 	}
 	head.Waiters().Cover(head.Grace().Apply(v))
 	return true
-}
-
-func podsAre(n int) string {
-	if n == 1 {
-		return "1 pod is"
-	}
-	return fmt.Sprintf("%d pods are", n)
 }

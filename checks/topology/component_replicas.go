@@ -2,7 +2,6 @@ package topology
 
 import (
 	_ "embed"
-	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -62,5 +61,3 @@ func componentReplicas(p *checks.Pass) {
 		p.Nothing(target("components"), "neither scheduler nor controller manager runs as a pod")
 	}
 }
-
-func itoa(n int) string { return strconv.Itoa(n) }

@@ -3,6 +3,7 @@ package topology
 import (
 	_ "embed"
 	"slices"
+	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -69,5 +70,5 @@ func runs(n int) string {
 	if n == 1 {
 		return "1 of them runs"
 	}
-	return itoa(n) + " of them run"
+	return strconv.Itoa(n) + " of them run"
 }

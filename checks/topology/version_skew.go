@@ -2,6 +2,7 @@ package topology
 
 import (
 	_ "embed"
+	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -63,7 +64,7 @@ func versionSkew(p *checks.Pass) {
 	if hi == lo {
 		args = args[:1]
 	}
-	p.Judge(t, s, words, args...).Saw(cluster.Instances, "minor versions", "1."+itoa(lo)+" to 1."+itoa(hi), "1 apart", skewSource)
+	p.Judge(t, s, words, args...).Saw(cluster.Instances, "minor versions", "1."+strconv.Itoa(lo)+" to 1."+strconv.Itoa(hi), "1 apart", skewSource)
 	for _, r := range []cluster.Role{cluster.RoleControllers, cluster.RoleScheduler, cluster.RoleCloudController} {
 		a, b, known := span(by[r])
 		if !known || r == cluster.RoleCloudController {
@@ -72,11 +73,11 @@ func versionSkew(p *checks.Pass) {
 		t := target(string(r))
 		switch {
 		case b > lo:
-			p.Warn(t, "version skew: 1.%d is newer than an API server (1.%d)", b, lo).Saw(cluster.Instances, "minor version", "1."+itoa(b), "1."+itoa(lo), skewSource)
+			p.Warn(t, "version skew: 1.%d is newer than an API server (1.%d)", b, lo).Saw(cluster.Instances, "minor version", "1."+strconv.Itoa(b), "1."+strconv.Itoa(lo), skewSource)
 		case hi-a > 1:
-			p.Warn(t, "version skew: 1.%d is more than one minor version behind an API server (1.%d)", a, hi).Saw(cluster.Instances, "minor version", "1."+itoa(a), "1."+itoa(hi), skewSource)
+			p.Warn(t, "version skew: 1.%d is more than one minor version behind an API server (1.%d)", a, hi).Saw(cluster.Instances, "minor version", "1."+strconv.Itoa(a), "1."+strconv.Itoa(hi), skewSource)
 		default:
-			p.OK(t, "1.%d for API servers of 1.%d", b, hi).Saw(cluster.Instances, "minor version", "1."+itoa(b), "1."+itoa(lo), skewSource)
+			p.OK(t, "1.%d for API servers of 1.%d", b, hi).Saw(cluster.Instances, "minor version", "1."+strconv.Itoa(b), "1."+strconv.Itoa(lo), skewSource)
 		}
 	}
 }

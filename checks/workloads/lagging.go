@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -140,7 +141,7 @@ func kinds(p *checks.Pass) (out []kind, looked, unseen int, gap *collectors.Gap)
 		add(g, kind{l.Kind, l.Queue, l.Behind, l.Oldest, l.Example, f})
 	}
 	d, g := checks.One(p, namespaces.Stuck)
-	add(g, unheard(d, now(p)))
+	add(g, unheard(d, clock.Server(p)))
 	r, g := checks.One(p, nodes.Requests)
 	add(g, kind{"certificate request", "certificate", r.Unsigned.Count, r.Unsigned.Oldest, r.Unsigned.Example, nodes.Requests})
 	return out, looked, unseen, gap
@@ -181,11 +182,6 @@ func unheard(d namespaces.Deleting, now time.Time) kind {
 		}
 	}
 	return k
-}
-
-func now(p *checks.Pass) time.Time {
-	skew, _ := checks.One(p, cluster.Clock)
-	return p.Now().Add(skew)
 }
 
 // leader says what is known of the process that should act.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // Front is the API server as the kubeconfig names it: the only instance, one
@@ -86,7 +87,7 @@ type Fleet struct {
 }
 
 // Address is the host and port of Server, or empty.
-func (f Fleet) Address() string { return serverAddress(f.Server) }
+func (f Fleet) Address() string { return kube.ServerAddress(f.Server) }
 
 // Instances tells which API servers there are: by the endpoints of the Service
 // kubernetes, from which one that is down vanishes, and by their pods, which
@@ -114,7 +115,7 @@ var Instances = &collectors.Fact[Fleet]{
 				f.Hidden = collectors.Gapf(collectors.Absent, "the Service kubernetes has no endpoints, and no pod of the API server is to be seen")
 			}
 		}
-		front := serverAddress(f.Server)
+		front := kube.ServerAddress(f.Server)
 		for n := range f.Known {
 			i := &f.Known[n]
 			i.Own = len(f.Known) == 1 || i.Address() == front
@@ -172,13 +173,4 @@ func podAt(pods []cluster.Instance, host string) string {
 		}
 	}
 	return ""
-}
-
-// serverAddress is host:port of the kubeconfig's server.
-func serverAddress(server string) string {
-	u, err := url.Parse(server)
-	if err != nil || u.Hostname() == "" {
-		return ""
-	}
-	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 func pod(node, hostIP string, flags map[string]string) cluster.Instance {
@@ -61,7 +62,7 @@ func TestServerAddress(t *testing.T) {
 		"https://10.0.0.10:6443": "10.0.0.10:6443", "https://lb.example/k8s/clusters/c-1": "lb.example:443",
 		"https://[fd00::1]:6443": "[fd00::1]:6443", "": "", "::": "",
 	} {
-		if got := serverAddress(in); got != want {
+		if got := kube.ServerAddress(in); got != want {
 			t.Errorf("%q: got %q, want %q", in, got, want)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
@@ -33,10 +35,7 @@ func (o Operation) String() string {
 
 // Of names the resource: "pods", "leases.coordination.k8s.io".
 func (o Operation) Of() string {
-	if o.Group == "" {
-		return o.Resource
-	}
-	return o.Resource + "." + o.Group
+	return schema.GroupResource{Group: o.Group, Resource: o.Resource}.String()
 }
 
 // Stored reports whether the request is for something that the API servers keep

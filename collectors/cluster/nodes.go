@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
@@ -47,10 +48,8 @@ var NodeSummary = &collectors.Fact[Nodes]{
 
 func (n *Nodes) add(o *corev1.Node) {
 	n.Count++
-	for _, c := range o.Status.Conditions {
-		if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
-			n.Ready++
-		}
+	if kube.IsNodeReady(o) {
+		n.Ready++
 	}
 	if _, ok := o.Labels["node-role.kubernetes.io/etcd"]; ok {
 		n.EtcdRole = true

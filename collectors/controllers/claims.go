@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // The annotations of a claim that tell how far it has got: the scheduler has
@@ -26,7 +27,7 @@ const (
 // Claims are the PersistentVolumeClaims that wait for a volume.
 var Claims = abridged(newLoop("volume-claims", "pending PersistentVolumeClaims, by provisioner", "PersistentVolumeClaim", "claims",
 	func() looker { return &claims{classes: map[string]storagev1.StorageClass{}} },
-	list("/api/v1/persistentvolumeclaims"), list("/apis/storage.k8s.io/v1/storageclasses")))
+	collectors.ListOf("/api/v1/persistentvolumeclaims"), collectors.ListOf("/apis/storage.k8s.io/v1/storageclasses")))
 
 type claims struct {
 	pending    []*corev1.PersistentVolumeClaim // at most maxPending
@@ -68,7 +69,7 @@ func (c *claims) close(l *Loop, now time.Time) {
 			// it waits for a pod that uses it
 		case c.awaitsHandOff(o):
 			// Whom to ask is the controller's to write, at once.
-			l.behind(o, now, laterOf(changed(o, true), o.CreationTimestamp.Time))
+			l.behind(o, now, chrono.Later(changed(o, true), o.CreationTimestamp.Time))
 		case c.unbound(o).ClassMissing: // which no wait repairs
 			l.hold(o, c.unbound(o).Why, age)
 		default:
@@ -156,11 +157,4 @@ func (c *claims) awaitsHandOff(o *corev1.PersistentVolumeClaim) bool {
 	}
 	sc, known := c.classes[*o.Spec.StorageClassName]
 	return known && sc.Provisioner != noProvisioner && o.Annotations[provisioner]+o.Annotations[provisionerBefore] == ""
-}
-
-func laterOf(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }

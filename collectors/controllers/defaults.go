@@ -32,18 +32,12 @@ var Defaults = newLoopOf("defaults", "the namespaces without their default servi
 		}
 		return d
 	},
-	first("/api/v1/serviceaccounts?fieldSelector=metadata.name%3D"+defaultAccount),
-	first("/api/v1/configmaps?fieldSelector=metadata.name%3D"+rootCA),
+	collectors.FirstListOf("/api/v1/serviceaccounts?fieldSelector=metadata.name%3D"+defaultAccount),
+	collectors.FirstListOf("/api/v1/configmaps?fieldSelector=metadata.name%3D"+rootCA),
 	last("/api/v1/namespaces"))
 
-func first(path string) collectors.Request {
-	r := list(path)
-	r.Sample = collectors.First
-	return r
-}
-
 func last(path string) collectors.Request {
-	r := list(path)
+	r := collectors.ListOf(path)
 	r.Sample = collectors.Last
 	return r
 }

@@ -41,7 +41,7 @@ var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after the
 				h.Bad, h.Mark = true, "node="+o.Spec.NodeName
 			}
 		})
-	}, first(allPods)))
+	}, collectors.FirstListOf(allPods)))
 
 func blockedByFinalizer(o objects.Object) string {
 	finalizers := o.GetFinalizers()

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // Endpoints are the Services whose EndpointSlices are not what their pods are:
@@ -27,7 +28,7 @@ var Endpoints = unlessLarge(newLoopOf("endpoints", "the Services whose EndpointS
 	func(*collectors.Snapshot) looker {
 		return &endpoints{services: map[string]service{}, slices: map[string]*slice{}, pods: map[string][]*ready{}, sets: map[string]labels.Set{}}
 	},
-	first("/apis/discovery.k8s.io/v1/endpointslices"), last("/api/v1/services"), first(allPods)))
+	collectors.FirstListOf("/apis/discovery.k8s.io/v1/endpointslices"), last("/api/v1/services"), collectors.FirstListOf(allPods)))
 
 const allPods = "/api/v1/pods"
 
@@ -38,7 +39,7 @@ func unlessLarge(f *collectors.Fact[Loop]) *collectors.Fact[Loop] {
 	f.Ask = func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		rs := ask(s, t)
 		if cluster.TooMany(s) != nil {
-			rs = slices.DeleteFunc(slices.Clone(rs), func(r collectors.Request) bool { return r.URL == list(allPods).URL })
+			rs = slices.DeleteFunc(slices.Clone(rs), func(r collectors.Request) bool { return r.URL == collectors.ListOf(allPods).URL })
 		}
 		return rs
 	}
@@ -96,7 +97,7 @@ func (e *endpoints) look(_ *Loop, _ int, o objects.Object, now time.Time) {
 	switch o := o.(type) {
 	case *corev1.Service:
 		if o.DeletionTimestamp == nil && len(o.Spec.Selector) > 0 && o.Spec.Type != corev1.ServiceTypeExternalName {
-			e.services[id(o)] = service{laterOf(changed(o, false), o.CreationTimestamp.Time), maps.Clone(o.Spec.Selector), o.Spec.PublishNotReadyAddresses}
+			e.services[id(o)] = service{chrono.Later(changed(o, false), o.CreationTimestamp.Time), maps.Clone(o.Spec.Selector), o.Spec.PublishNotReadyAddresses}
 		}
 	case *discoveryv1.EndpointSlice:
 		e.slice(o)
@@ -117,7 +118,7 @@ func (e *endpoints) slice(o *discoveryv1.EndpointSlice) {
 		e.slices[key] = s
 	}
 	s.ours = s.ours || o.Labels[discoveryv1.LabelManagedBy] == sliceController
-	s.written = laterOf(s.written, laterOf(changed(o, true), o.CreationTimestamp.Time))
+	s.written = chrono.Later(s.written, chrono.Later(changed(o, true), o.CreationTimestamp.Time))
 	for _, x := range o.Endpoints {
 		if x.TargetRef != nil && x.TargetRef.Kind == "Pod" {
 			s.ready[strings.Clone(x.TargetRef.Name)] = x.Conditions.Ready == nil || *x.Conditions.Ready

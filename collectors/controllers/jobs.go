@@ -6,6 +6,7 @@ import (
 	"github.com/robfig/cron/v3"
 	batchv1 "k8s.io/api/batch/v1"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
@@ -35,7 +36,7 @@ var Jobs = newLoop("jobs", "Jobs that have not started, have uncounted terminate
 				}
 			}
 		})
-	}, list("/apis/batch/v1/jobs"))
+	}, collectors.ListOf("/apis/batch/v1/jobs"))
 
 func suspended(o *batchv1.Job) bool { return o.Spec.Suspend != nil && *o.Spec.Suspend }
 
@@ -92,7 +93,7 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 				l.behind(o, now, first)
 			}
 		})
-	}, list("/apis/batch/v1/cronjobs"))
+	}, collectors.ListOf("/apis/batch/v1/cronjobs"))
 
 // misses are the times in a row at which nothing was started from which on it
 // is no chance: whatever hour it is there, and for whatever reason one was left

@@ -206,10 +206,6 @@ func (f each[O]) look(l *Loop, _ int, o objects.Object, now time.Time) {
 	}
 }
 
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
-}
-
 // Settled is how long a workload may be less than it should be before that is
 // worth a word. Source: kubernetes-mixin, KubeDeploymentReplicasMismatch,
 // KubeStatefulSetReplicasMismatch, KubeDaemonSetRolloutStuck.

@@ -21,7 +21,7 @@ const orphanAge = 10 * time.Minute
 // shows some, too; it takes a number to tell.
 var Orphans = newLoop("orphans", "the ReplicaSets whose Deployment is gone", "ReplicaSet", "garbage_collector_attempt_to_delete",
 	func() looker { return &orphans{owners: map[types.UID]bool{}, of: map[types.UID]*orphan{}} },
-	list("/apis/apps/v1/replicasets"), list("/apis/apps/v1/deployments"))
+	collectors.ListOf("/apis/apps/v1/replicasets"), collectors.ListOf("/apis/apps/v1/deployments"))
 
 type orphans struct {
 	owners map[types.UID]bool

@@ -3,15 +3,17 @@ package controllers
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // places are the nodes. It shares its list with cluster.nodes.
@@ -20,7 +22,7 @@ var places = &collectors.Fact[[]place]{
 	Doc:     "node labels and taints, and when they last changed",
 	Targets: collectors.Single(Controlled),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/api/v1/nodes")}
+		return []collectors.Request{collectors.ListOf("/api/v1/nodes")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]place] {
 		var out []place
@@ -48,11 +50,8 @@ func newPlace(n *corev1.Node) place {
 	if t := changed(n, false); t.After(p.since) {
 		p.since = t
 	}
-	for _, c := range n.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			p.ready, p.readySince, p.heartbeat = c.Status, c.LastTransitionTime.Time, c.LastHeartbeatTime.Time
-		}
-	}
+	ready := kube.NodeReady(n)
+	p.ready, p.readySince, p.heartbeat = ready.Status, ready.LastTransitionTime.Time, ready.LastHeartbeatTime.Time
 	return p
 }
 
@@ -67,21 +66,14 @@ var tolerated = []string{
 // takes reports whether a pod of the DaemonSet belongs on the node for certain:
 // what is not known here counts as no.
 // Source: k8s.io/kubernetes, pkg/controller/daemon, NodeShouldRunDaemonPod.
-func (n place) takes(o *appsv1.DaemonSet) bool {
+func (n place) takes(o *appsv1.DaemonSet, affinity nodeaffinity.RequiredNodeAffinity) bool {
 	s := o.Spec.Template.Spec
 	if s.NodeName != "" && s.NodeName != n.name {
 		return false
 	}
-	for k, v := range s.NodeSelector {
-		if got, ok := n.labels[k]; !ok || got != v {
-			return false
-		}
-	}
-	if s.Affinity != nil && s.Affinity.NodeAffinity != nil && s.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
-		terms := s.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
-		if !slices.ContainsFunc(terms, n.matches) {
-			return false
-		}
+	node := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.name, Labels: n.labels}}
+	if matches, _ := affinity.Match(&node); !matches { // the controller ignores the error too
+		return false
 	}
 	for _, t := range n.taints {
 		if t.Effect == corev1.TaintEffectPreferNoSchedule || slices.Contains(tolerated, t.Key) {
@@ -97,45 +89,4 @@ func (n place) takes(o *appsv1.DaemonSet) bool {
 		}
 	}
 	return true
-}
-
-// matches reports whether a term of a required node affinity holds.
-func (n place) matches(t corev1.NodeSelectorTerm) bool {
-	if len(t.MatchExpressions)+len(t.MatchFields) == 0 {
-		return false // by its definition
-	}
-	for _, r := range t.MatchExpressions {
-		v, has := n.labels[r.Key]
-		if !holds(r, v, has) {
-			return false
-		}
-	}
-	for _, r := range t.MatchFields {
-		if r.Key != "metadata.name" || !holds(r, n.name, true) {
-			return false
-		}
-	}
-	return true
-}
-
-func holds(r corev1.NodeSelectorRequirement, v string, has bool) bool {
-	in := slices.Contains(r.Values, v)
-	switch r.Operator {
-	case corev1.NodeSelectorOpIn:
-		return has && in
-	case corev1.NodeSelectorOpNotIn:
-		return !has || !in
-	case corev1.NodeSelectorOpExists:
-		return has
-	case corev1.NodeSelectorOpDoesNotExist:
-		return !has
-	case corev1.NodeSelectorOpGt, corev1.NodeSelectorOpLt:
-		if len(r.Values) != 1 {
-			return false
-		}
-		a, err := strconv.ParseInt(v, 10, 64)
-		b, err2 := strconv.ParseInt(r.Values[0], 10, 64)
-		return has && err == nil && err2 == nil && (a > b) == (r.Operator == corev1.NodeSelectorOpGt) && a != b
-	}
-	return false
 }

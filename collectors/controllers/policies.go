@@ -12,7 +12,9 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // Autoscalers are the HorizontalPodAutoscalers that cannot compute, or that the
@@ -40,7 +42,7 @@ var Autoscalers = newLoop("autoscalers", "HorizontalPodAutoscalers that are unre
 				}
 			}
 		})
-	}, list("/apis/autoscaling/v2/horizontalpodautoscalers"))
+	}, collectors.ListOf("/apis/autoscaling/v2/horizontalpodautoscalers"))
 
 // Budgets are the PodDisruptionBudgets that allow no eviction.
 var Budgets = newLoop("budgets", "PodDisruptionBudgets that are unreconciled or allow no eviction", "PodDisruptionBudget", "disruption",
@@ -67,7 +69,7 @@ var Budgets = newLoop("budgets", "PodDisruptionBudgets that are unreconciled or 
 				}
 			}
 		})
-	}, list("/apis/policy/v1/poddisruptionbudgets"))
+	}, collectors.ListOf("/apis/policy/v1/poddisruptionbudgets"))
 
 // Quotas are the ResourceQuotas that are full, or not kept up to date.
 var Quotas = abridged(newLoop("quotas", "the ResourceQuotas that no controller keeps up to date, or that are full", "ResourceQuota", "resourcequota_primary",
@@ -75,7 +77,7 @@ var Quotas = abridged(newLoop("quotas", "the ResourceQuotas that no controller k
 		return each[*corev1.ResourceQuota](func(l *Loop, o *corev1.ResourceQuota, now time.Time) {
 			for name, hard := range o.Spec.Hard {
 				if got, ok := o.Status.Hard[name]; !ok || got.Cmp(hard) != 0 {
-					l.behind(o, now, laterOf(changed(o, false), o.CreationTimestamp.Time))
+					l.behind(o, now, chrono.Later(changed(o, false), o.CreationTimestamp.Time))
 					return
 				}
 			}
@@ -97,7 +99,7 @@ var Quotas = abridged(newLoop("quotas", "the ResourceQuotas that no controller k
 				l.Unseen++
 			}
 		})
-	}, list("/api/v1/resourcequotas")))
+	}, collectors.ListOf("/api/v1/resourcequotas")))
 
 // limitedResource returns the first resource, other than pods, whose number one of a quota's entries limits.
 func limitedResource(entries []string) string {
@@ -115,7 +117,7 @@ func limitedResource(entries []string) string {
 // Attachments are the volumes that are not attached to, or detached from, their
 // nodes.
 var Attachments = newLoop("attachments", "the volumes that cannot be attached to their nodes, or detached", "VolumeAttachment", "",
-	func() looker { return attachments{} }, list("/apis/storage.k8s.io/v1/volumeattachments"))
+	func() looker { return attachments{} }, collectors.ListOf("/apis/storage.k8s.io/v1/volumeattachments"))
 
 // attachments also looks at deleted objects, because a volume is detached by deleting its VolumeAttachment.
 type attachments struct{}
@@ -142,11 +144,11 @@ var Balancers = newLoop("balancers", "the Services that wait for a load balancer
 			if o.Spec.Type != corev1.ServiceTypeLoadBalancer || len(o.Status.LoadBalancer.Ingress) > 0 {
 				return
 			}
-			since := laterOf(changed(o, false), o.CreationTimestamp.Time) // it may have been of another type
+			since := chrono.Later(changed(o, false), o.CreationTimestamp.Time) // it may have been of another type
 			by := "no load balancer"
 			if o.Spec.LoadBalancerClass != nil {
 				by += " of class " + *o.Spec.LoadBalancerClass
 			}
 			l.holdAfter(balancerPatience, o, by, knownAge(now, since))
 		})
-	}, list("/api/v1/services"))
+	}, collectors.ListOf("/api/v1/services"))

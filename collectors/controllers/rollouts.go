@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
@@ -32,7 +33,7 @@ var Deployments = newLoop("deployments", "Deployments below minimum availability
 				l.holdAfter(Settled, o, "paused, so changes of its pod template are not rolled out", unchanged(o, now))
 			}
 		})
-	}, list("/apis/apps/v1/deployments"))
+	}, collectors.ListOf("/apis/apps/v1/deployments"))
 
 // StatefulSets are those that have had unready pods for long, outside a rollout.
 var StatefulSets = newLoop("statefulsets", "StatefulSets with unready pods, outside a rollout", "StatefulSet", "",
@@ -45,7 +46,7 @@ var StatefulSets = newLoop("statefulsets", "StatefulSets with unready pods, outs
 				l.hold(o, "pods that are not ready", age).Missing += int(missing)
 			}
 		})
-	}, list("/apis/apps/v1/statefulsets"))
+	}, collectors.ListOf("/apis/apps/v1/statefulsets"))
 
 // DaemonSets are those that do not run where they should, and those whose
 // controller counts other nodes than there are for them.
@@ -54,7 +55,7 @@ var DaemonSets = newLoopOf("daemonsets", "DaemonSets with missing pods or unproc
 	func(s *collectors.Snapshot) looker {
 		nodes, _ := places.One(s) // without them, nothing is said of them
 		return &daemons{nodes: nodes}
-	}, list("/apis/apps/v1/daemonsets"))
+	}, collectors.ListOf("/apis/apps/v1/daemonsets"))
 
 type daemons struct{ nodes []place }
 
@@ -82,10 +83,11 @@ func (d *daemons) look(l *Loop, _ int, x objects.Object, now time.Time) {
 // a node if it wants fewer than those that have been there, as they are, for
 // longer than it needs. One that is gone it may want still.
 func (d *daemons) count(l *Loop, o *appsv1.DaemonSet, now time.Time) {
+	affinity := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: o.Spec.Template.Spec})
 	should := 0
 	var youngest time.Duration
 	for _, n := range d.nodes {
-		if age := knownAge(now, n.since); age > Patience && n.takes(o) {
+		if age := knownAge(now, n.since); age > Patience && n.takes(o, affinity) {
 			should++
 			if youngest == 0 || age < youngest {
 				youngest = age

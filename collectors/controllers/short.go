@@ -67,7 +67,7 @@ var Lacking = &collectors.Fact[Shortage]{
 	Targets: collectors.Single(Controlled),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 		return []collectors.Request{
-			list("/apis/apps/v1/replicasets"), list("/apis/apps/v1/statefulsets"), list("/apis/apps/v1/daemonsets"), list("/apis/batch/v1/jobs"),
+			collectors.ListOf("/apis/apps/v1/replicasets"), collectors.ListOf("/apis/apps/v1/statefulsets"), collectors.ListOf("/apis/apps/v1/daemonsets"), collectors.ListOf("/apis/batch/v1/jobs"),
 		}
 	},
 	Partial: true, Abridged: collectors.AnyView,
@@ -176,7 +176,7 @@ var RefusedPods = &collectors.Fact[[]RefusedPod]{
 		return []collectors.Target{Controlled}, nil
 	},
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/api/v1/events?fieldSelector=" + url.QueryEscape("reason=FailedCreate"))}
+		return []collectors.Request{collectors.ListOf("/api/v1/events?fieldSelector=" + url.QueryEscape("reason=FailedCreate"))}
 	},
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[[]RefusedPod] {
 		l, _ := Lacking.One(s)
@@ -235,7 +235,7 @@ var QuotaNumbers = &collectors.Fact[[]Quota]{
 	Needs:   []collectors.Any{cluster.Clock}, // so that it is asked together with Quotas
 	Targets: collectors.Single(Controlled),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/api/v1/resourcequotas")}
+		return []collectors.Request{collectors.ListOf("/api/v1/resourcequotas")}
 	},
 	Abridged: collectors.AnyView,
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Quota] {

@@ -22,7 +22,7 @@ var ComparedClaims = &collectors.Fact[map[string]UnboundClaim]{
 		unbound, _ := UnboundClaims.One(s)
 		for _, u := range unbound {
 			if u.static != nil {
-				return []collectors.Request{list("/api/v1/persistentvolumes")}
+				return []collectors.Request{collectors.ListOf("/api/v1/persistentvolumes")}
 			}
 		}
 		return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Contact is whether a member answers, in whatever way. At most one of By,
@@ -115,9 +116,9 @@ var memberContact = &collectors.Fact[Contact]{
 		hangs := why.Reason == collectors.Timeout || m.Pod != "" && m.Waiting == "" || why.Kind == collectors.NoRoute || why.Kind == collectors.NoReaction
 		switch {
 		case heard > 0 && deaf == 0:
-			return Contact{Gap: also(why, fmt.Sprintf("it runs, as %s it", hear(heard))), Runs: true}, nil
+			return Contact{Gap: also(why, fmt.Sprintf("it runs, as %s it", phrase.Counted(heard, "of its peers reaches", "of its peers reach"))), Runs: true}, nil
 		case heard > 0:
-			return Contact{Gap: also(why, fmt.Sprintf("%s it, and %s", hear(heard), notHeard(deaf)))}, nil
+			return Contact{Gap: also(why, fmt.Sprintf("%s it, and %s", phrase.Counted(heard, "of its peers reaches", "of its peers reach"), notHeard(deaf)))}, nil
 		case m.Waiting != "":
 			return Contact{Since: m.Unready, Gap: why}.down(fmt.Sprintf("its pod %s is not running (%s)", m.Pod, m.Waiting), ""), nil
 		case deaf > 0:
@@ -205,13 +206,6 @@ func also(g *collectors.Gap, what string) *collectors.Gap {
 	return &c
 }
 
-func hear(peers int) string {
-	if peers == 1 {
-		return "1 of its peers reaches"
-	}
-	return fmt.Sprintf("%d of its peers reach", peers)
-}
-
 func otherMembers(peers int) string {
 	if peers == 1 {
 		return "another member"
@@ -219,9 +213,4 @@ func otherMembers(peers int) string {
 	return fmt.Sprintf("%d other members", peers)
 }
 
-func notHeard(peers int) string {
-	if peers == 1 {
-		return "another member cannot reach it"
-	}
-	return fmt.Sprintf("%d other members cannot reach it", peers)
-}
+func notHeard(peers int) string { return otherMembers(peers) + " cannot reach it" }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Quorum is how many members that have a vote can be counted on.
@@ -52,21 +53,7 @@ func (q Quorum) String() string {
 	case n > 1:
 		more = fmt.Sprintf(" and %d more are running", n)
 	}
-	return fmt.Sprintf("%d of %s %s%s (quorum needs %d)", len(q.Answer), votersNoun(q.Voters), verb, more, q.Need())
-}
-
-func membersNoun(n int) string {
-	if n == 1 {
-		return "1 member"
-	}
-	return fmt.Sprintf("%d members", n)
-}
-
-func votersNoun(n int) string {
-	if n == 1 {
-		return "1 voter"
-	}
-	return fmt.Sprintf("%d voters", n)
+	return fmt.Sprintf("%d of %s %s%s (quorum needs %d)", len(q.Answer), phrase.Counted(q.Voters, "voter", "voters"), verb, more, q.Need())
 }
 
 // Votes counts the voters.
@@ -81,7 +68,7 @@ var Votes = &collectors.Fact[Quorum]{
 			return Quorum{}, gap
 		}
 		if who, _ := WhoIsWho.One(s); m.Loose && !who.Complete {
-			return Quorum{}, collectors.Gapf(collectors.NotAsked, "the input shows %s; without the member list there may be more", membersNoun(len(m.Members))).With("etcdctl member list -w json > members.json")
+			return Quorum{}, collectors.Gapf(collectors.NotAsked, "the input shows %s; without the member list there may be more", phrase.Counted(len(m.Members), "member", "members")).With("etcdctl member list -w json > members.json")
 		}
 		var q Quorum
 		q.Proof, _ = quorumProof.One(s)

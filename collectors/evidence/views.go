@@ -3,13 +3,13 @@ package evidence
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 func (o *object) view() objects.View {
@@ -63,9 +63,7 @@ func (o *object) replaces(before *object, changed bool) bool {
 func state(o objects.Object) string {
 	switch o := o.(type) {
 	case *corev1.Node:
-		return fmt.Sprint(o.Spec.Unschedulable, slices.ContainsFunc(o.Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-		}))
+		return fmt.Sprint(o.Spec.Unschedulable, kube.IsNodeReady(o))
 	case *corev1.PersistentVolumeClaim:
 		return string(o.Status.Phase)
 	case *corev1.PersistentVolume:

@@ -46,7 +46,7 @@ var ProxyInstalled = &collectors.Fact[bool]{
 		return whole(s)
 	},
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/api/v1/namespaces/kube-system/serviceaccounts?fieldSelector=metadata.name%3Dkube-proxy")}
+		return []collectors.Request{collectors.ListOf("/api/v1/namespaces/kube-system/serviceaccounts?fieldSelector=metadata.name%3Dkube-proxy")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[bool] {
 		found := false

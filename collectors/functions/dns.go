@@ -65,7 +65,7 @@ var directory = &collectors.Fact[Directory]{
 	Needs:   []collectors.Any{cluster.Clock}, // ready with the other reader of the list
 	Targets: whole,
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
-		return append(cluster.Version.Ask(s, t), list("/api/v1/services"))
+		return append(cluster.Version.Ask(s, t), collectors.ListOf("/api/v1/services"))
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Directory] {
 		var d Directory
@@ -125,7 +125,7 @@ var dnsSlices = &collectors.Fact[sliceList]{
 	Needs:   []collectors.Any{cluster.NodeSummary, cluster.Clock}, // ready with controllers.Endpoints, to share its list
 	Targets: whole,
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{firstList("/apis/discovery.k8s.io/v1/endpointslices")}
+		return []collectors.Request{collectors.FirstListOf("/apis/discovery.k8s.io/v1/endpointslices")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[sliceList] {
 		var out []*discoveryv1.EndpointSlice

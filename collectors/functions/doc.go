@@ -42,17 +42,6 @@ var From = &collectors.Fact[Vantage]{
 	},
 }
 
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
-}
-
-// firstList shares a list with controllers.Endpoints. Files do not answer it, as nobody knows what they leave out.
-func firstList(path string) collectors.Request {
-	r := list(path)
-	r.Sample = collectors.First
-	return r
-}
-
 // atAddr is the Ask of a fact whose targets hold the whole URL.
 func atAddr(verb collectors.Verb) func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 	return func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {

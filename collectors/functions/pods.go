@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // The sample of nodes: so many of the control plane, and so many in all.
@@ -33,12 +34,9 @@ var sample = &collectors.Fact[[]string]{
 		return collectors.Folder[[]string]{
 			Add: func(_ int, o objects.Object) {
 				n := o.(*corev1.Node)
-				ready := func(c corev1.NodeCondition) bool {
-					return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-				}
 				simulated := n.Labels["type"] == "virtual-kubelet" || n.Labels["type"] == "kwok"
 				switch {
-				case simulated || !slices.ContainsFunc(n.Status.Conditions, ready):
+				case simulated || !kube.IsNodeReady(n):
 				case cluster.RunsControlPlane(n.Labels) && len(control) < sampledControlPlane:
 					control = append(control, strings.Clone(n.Name))
 				default:
@@ -112,11 +110,11 @@ var Pods = &collectors.Fact[Activity]{
 	Targets: whole,
 	Ask: func(s *collectors.Snapshot, _ collectors.Target) (rs []collectors.Request) {
 		if cluster.TooMany(s) == nil {
-			return []collectors.Request{firstList("/api/v1/pods")}
+			return []collectors.Request{collectors.FirstListOf("/api/v1/pods")}
 		}
 		nodes, _ := sample.One(s)
 		for _, n := range nodes {
-			rs = append(rs, firstList("/api/v1/pods?fieldSelector="+url.QueryEscape("spec.nodeName="+n)))
+			rs = append(rs, collectors.FirstListOf("/api/v1/pods?fieldSelector="+url.QueryEscape("spec.nodeName="+n)))
 		}
 		return rs
 	},

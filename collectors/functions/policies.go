@@ -50,7 +50,7 @@ func policies(id, doc string, keep func(Policy) bool) *collectors.Fact[[]Policy]
 	return &collectors.Fact[[]Policy]{
 		ID: id, Doc: doc, Targets: whole,
 		Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
-			return append(webhooks.Policies.Ask(s, t), list("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"))
+			return append(webhooks.Policies.Ask(s, t), collectors.ListOf("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"))
 		},
 		Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Policy] { return foldPolicies(keep) },
 	}

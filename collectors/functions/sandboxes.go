@@ -38,7 +38,7 @@ var Sandboxes = &collectors.Fact[map[string]*NodeSandboxes]{
 	Targets: whole,
 	Ask: func(s *collectors.Snapshot, t collectors.Target) []collectors.Request {
 		if access, _ := cluster.HowReached.One(s); access.Server == "" { // files cost the cluster nothing, and may lack the nodes
-			return []collectors.Request{list("/api/v1/pods")}
+			return []collectors.Request{collectors.ListOf("/api/v1/pods")}
 		}
 		return Pods.Ask(s, t)
 	},

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -84,9 +85,7 @@ func (h Homes) add(o objects.Object) {
 		h.nodes[strings.Clone(o.Name)] = true
 	case *corev1.Pod:
 		p := pod{namespace: strings.Clone(o.Namespace)}
-		for _, c := range o.Status.Conditions {
-			p.works = p.works || c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}
+		p.works = kube.PodCondition(o, corev1.PodReady).Status == corev1.ConditionTrue
 		name := strings.Clone(o.Name)
 		if before, ok := h.pods[name]; ok { // of two of the same name, that of a StatefulSet elsewhere
 			p.works, p.others = p.works || before.works, append(before.others, before.namespace)

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // All is the target of facts about the pods as a whole.
@@ -352,12 +353,7 @@ func claim(p *corev1.Pod) string {
 
 // written is when the pod was last written, or now if it does not say.
 func written(p *corev1.Pod, now time.Time) time.Time {
-	var last time.Time
-	for _, f := range p.ManagedFields {
-		if f.Time != nil && f.Time.After(last) {
-			last = f.Time.Time
-		}
-	}
+	last := kube.LastWrite(p, true)
 	if last.IsZero() {
 		return now
 	}

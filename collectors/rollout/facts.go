@@ -53,10 +53,6 @@ const (
 
 var everywhere = collectors.Target{Component: collectors.Controllers, Addr: "kube:"}
 
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
-}
-
 func waitsOf(kind string) *collectors.Fact[Waits] {
 	resource := strings.ToLower(kind) + "s"
 	workloads := incomplete(kind, resource)
@@ -96,7 +92,7 @@ func incomplete(kind, resource string) *collectors.Fact[[]Workload] {
 		Needs:   []collectors.Any{cluster.Clock}, // so that it is ready with the other facts about this list
 		Targets: collectors.Single(everywhere),
 		Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-			return []collectors.Request{list("/apis/apps/v1/" + resource)}
+			return []collectors.Request{collectors.ListOf("/apis/apps/v1/" + resource)}
 		},
 		Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Workload] {
 			var out []Workload
@@ -124,7 +120,7 @@ var allPods = &collectors.Fact[awaited]{
 		if cluster.TooMany(s) != nil {
 			return nil
 		}
-		r := list("/api/v1/pods")
+		r := collectors.ListOf("/api/v1/pods")
 		r.Sample = collectors.First
 		return []collectors.Request{r}
 	},
@@ -148,7 +144,7 @@ func selectedPods(kind, resource string, workloads *collectors.Fact[[]Workload])
 				for _, w := range all {
 					isDue := w.Unfinished == unfinished && now.Sub(w.Written) >= lookupAfter
 					if isDue && w.Selector != "" && len(rs) < mostLookups {
-						rs = append(rs, list("/api/v1/namespaces/"+url.PathEscape(w.Namespace)+"/pods?labelSelector="+url.QueryEscape(w.Selector)))
+						rs = append(rs, collectors.ListOf("/api/v1/namespaces/"+url.PathEscape(w.Namespace)+"/pods?labelSelector="+url.QueryEscape(w.Selector)))
 					}
 				}
 			}

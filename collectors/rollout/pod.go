@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // A State says why a pod is not ready.
@@ -88,7 +89,7 @@ var startErrors = []string{
 
 // podOf returns false for a pod that is ready or has finished.
 func podOf(o *corev1.Pod, now time.Time) (Pod, bool) {
-	ready, scheduled := conditionOf(o, corev1.PodReady), conditionOf(o, corev1.PodScheduled)
+	ready, scheduled := kube.PodCondition(o, corev1.PodReady), kube.PodCondition(o, corev1.PodScheduled)
 	hasFinished := o.Status.Phase == corev1.PodSucceeded || o.Status.Phase == corev1.PodFailed
 	if o.DeletionTimestamp == nil && (hasFinished || ready.Status == corev1.ConditionTrue) {
 		return Pod{}, false
@@ -136,15 +137,6 @@ func lastCrash(st corev1.ContainerStatus, now time.Time) *corev1.ContainerStateT
 		return exit
 	}
 	return nil
-}
-
-func conditionOf(o *corev1.Pod, t corev1.PodConditionType) corev1.PodCondition {
-	for _, c := range o.Status.Conditions {
-		if c.Type == t {
-			return c
-		}
-	}
-	return corev1.PodCondition{}
 }
 
 // precedes reports whether the controller of a kind waits for pod a rather than for b. A StatefulSet starts its pods from

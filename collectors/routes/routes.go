@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"net"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/connection"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/access"
 )
 
@@ -200,7 +200,7 @@ func (m *Map) addAPI(s *collectors.Snapshot) {
 		}
 	}
 	fleet, _ := apiserver.Instances.One(s)
-	front := address(fleet.Server)
+	front := kube.ServerAddress(fleet.Server)
 	if r, gap := probes.Of(s, probeOf("")); gap == nil && mayBeBalanced(s, as) && !m.Front.Split().IsUneven() {
 		m.Front = connection.Attempt{From: here.Name, Addr: front, Service: connection.APIServer, Shared: true, Result: r}
 	}
@@ -283,12 +283,4 @@ func Host(addr string) string {
 func Port(addr string) string {
 	_, port, _ := net.SplitHostPort(addr)
 	return port
-}
-
-func address(server string) string {
-	u, err := url.Parse(server)
-	if err != nil || u.Hostname() == "" {
-		return ""
-	}
-	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
 }

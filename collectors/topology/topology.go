@@ -20,10 +20,6 @@ import (
 // All is the target of facts about the layout as a whole.
 var All = collectors.Target{Component: collectors.Topology}
 
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
-}
-
 // Guests is how many ordinary pods run on each node of the control plane that
 // lets them.
 type Guests struct {
@@ -41,7 +37,7 @@ var Lodgers = &collectors.Fact[Guests]{
 		n, _ := cluster.NodeSummary.One(s)
 		var out []collectors.Request
 		for _, name := range n.Open {
-			out = append(out, list("/api/v1/pods?fieldSelector="+url.QueryEscape("spec.nodeName="+name)))
+			out = append(out, collectors.ListOf("/api/v1/pods?fieldSelector="+url.QueryEscape("spec.nodeName="+name)))
 		}
 		return out
 	},
@@ -83,7 +79,7 @@ var Backups = &collectors.Fact[[]string]{
 	Doc:     "CronJobs whose name or image suggests backups",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/batch/v1/cronjobs")}
+		return []collectors.Request{collectors.ListOf("/apis/batch/v1/cronjobs")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]string] {
 		var out []string
@@ -121,7 +117,7 @@ var Probes = &collectors.Fact[[]Probe]{
 	Doc:     "events of failed probes in kube-system",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/api/v1/namespaces/kube-system/events?fieldSelector=" + url.QueryEscape("reason=Unhealthy"))}
+		return []collectors.Request{collectors.ListOf("/api/v1/namespaces/kube-system/events?fieldSelector=" + url.QueryEscape("reason=Unhealthy"))}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Probe] {
 		var out []Probe

@@ -40,7 +40,7 @@ var Extensions = &collectors.Fact[[]Extension]{
 	Doc:     "aggregated API groups and their availability",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/apiregistration.k8s.io/v1/apiservices")}
+		return []collectors.Request{collectors.ListOf("/apis/apiregistration.k8s.io/v1/apiservices")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Extension] {
 		var out []Extension

@@ -149,10 +149,10 @@ func askBackends(ss []Service) []collectors.Request {
 		if len(in[ns]) == 1 {
 			path += "?fieldSelector=" + url.QueryEscape("metadata.name="+in[ns][0])
 		}
-		out = append(out, list(path))
+		out = append(out, collectors.ListOf(path))
 	}
 	for some := range slices.Chunk(slices.Sorted(maps.Keys(names)), maxNames) {
-		out = append(out, list("/apis/discovery.k8s.io/v1/endpointslices?labelSelector="+
+		out = append(out, collectors.ListOf("/apis/discovery.k8s.io/v1/endpointslices?labelSelector="+
 			url.QueryEscape(discoveryv1.LabelServiceName+" in ("+strings.Join(some, ",")+")")))
 	}
 	return out

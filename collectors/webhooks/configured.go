@@ -81,7 +81,7 @@ var Configured = &collectors.Fact[[]Hook]{
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 		const group = "/apis/admissionregistration.k8s.io/v1/"
-		return []collectors.Request{list(group + Validating + "s"), list(group + Mutating + "s")}
+		return []collectors.Request{collectors.ListOf(group + Validating + "s"), collectors.ListOf(group + Mutating + "s")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Hook] {
 		var by [2][]Hook // each list is in the order of names
@@ -215,12 +215,7 @@ func takesScope(s *admissionv1.ScopeType, resource string) bool {
 }
 
 func has(patterns []string, s string) bool {
-	for _, p := range patterns {
-		if p == "*" || p == s {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(patterns, "*") || slices.Contains(patterns, s)
 }
 
 // takesResource matches as the API server does: "*" is all resources without

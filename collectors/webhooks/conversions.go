@@ -38,7 +38,7 @@ var Conversions = &collectors.Fact[Converted]{
 	Doc:     "which CustomResourceDefinitions need a webhook to be read in all their versions, and where it is",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")}
+		return []collectors.Request{collectors.ListOf("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Converted] {
 		var out Converted

@@ -42,7 +42,7 @@ var Defined = &collectors.Fact[Definitions]{
 	Doc:     "the CustomResourceDefinitions: how many, which are not in order, and which groups they serve",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")}
+		return []collectors.Request{collectors.ListOf("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[Definitions] {
 		out := Definitions{Served: map[string]string{}, Newest: map[string]time.Time{}}
@@ -115,7 +115,7 @@ var Registered = &collectors.Fact[map[string]bool]{
 	Doc:     "the APIServices of what the API server serves itself, and whether each is available",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/apiregistration.k8s.io/v1/apiservices")}
+		return []collectors.Request{collectors.ListOf("/apis/apiregistration.k8s.io/v1/apiservices")}
 	},
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[map[string]bool] {
 		out := map[string]bool{}

@@ -7,7 +7,3 @@ import "github.com/ktriage/ktriage/collectors"
 
 // All is the target of facts about the webhooks as a whole.
 var All = collectors.Target{Component: collectors.Webhooks, Addr: "kube:"}
-
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
-}

@@ -28,7 +28,7 @@ var Policies = &collectors.Fact[[]Policy]{
 	Doc:     "validating admission policies and their type-checking warnings",
 	Targets: collectors.Single(All),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
-		return []collectors.Request{list("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies")}
+		return []collectors.Request{collectors.ListOf("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies")}
 	},
 	Partial: true,
 	Fold: func(*collectors.Snapshot, collectors.Target) collectors.Folder[[]Policy] {

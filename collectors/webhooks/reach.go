@@ -40,7 +40,7 @@ var Reach = &collectors.Fact[Reaches]{
 		if hs, _ := Configured.One(s); len(hs) == 0 {
 			return nil
 		}
-		return []collectors.Request{list("/api/v1/namespaces")}
+		return []collectors.Request{collectors.ListOf("/api/v1/namespaces")}
 	},
 	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Reaches] {
 		hs, gap := Configured.One(s)

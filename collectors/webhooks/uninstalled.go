@@ -32,7 +32,7 @@ var Uninstalled = &collectors.Fact[[]string]{
 	Ask: func(s *collectors.Snapshot, _ collectors.Target) (requests []collectors.Request) {
 		for _, namespace := range searchedNamespaces(s) {
 			for _, path := range workloadLists {
-				requests = append(requests, list(path.api+"/namespaces/"+url.PathEscape(namespace)+"/"+path.resource))
+				requests = append(requests, collectors.ListOf(path.api+"/namespaces/"+url.PathEscape(namespace)+"/"+path.resource))
 			}
 		}
 		return requests

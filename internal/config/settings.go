@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -122,12 +123,9 @@ func Valid(flag, value string) error {
 			return fmt.Errorf("%q is neither true nor false", value)
 		}
 	case choice:
-		for _, c := range s.choices {
-			if c == value {
-				return nil
-			}
+		if !slices.Contains(s.choices, value) {
+			return fmt.Errorf("%q is not one of %s", value, strings.Join(s.choices, ", "))
 		}
-		return fmt.Errorf("%q is not one of %s", value, strings.Join(s.choices, ", "))
 	}
 	return nil
 }

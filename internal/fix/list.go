@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/fix/sequence"
-	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -29,13 +29,13 @@ func (x *Fixer) listEdits(all []journaledEdit) error {
 	s := x.ScreenOf(x.Env)
 	switch {
 	case unfinished > 0:
-		s.Headline(layout.Warning, "WARNING", part.Counted(unfinished, "edit is", "edits are")+" unfinished")
+		s.Headline(layout.Warning, "WARNING", phrase.Counted(unfinished, "edit is", "edits are")+" unfinished")
 	case running > 0:
-		s.Headline(layout.Strong, "EDITS", part.Counted(running, "edit is", "edits are")+" still running")
+		s.Headline(layout.Strong, "EDITS", phrase.Counted(running, "edit is", "edits are")+" still running")
 	case len(all) == 0:
 		s.Headline(layout.Strong, "EDITS", "No edits were found on this machine")
 	default:
-		s.Headline(layout.Strong, "EDITS", part.Counted(inEffect, "edit is", "edits are")+fmt.Sprintf(" in effect, of %d recorded", len(all)))
+		s.Headline(layout.Strong, "EDITS", phrase.Counted(inEffect, "edit is", "edits are")+fmt.Sprintf(" in effect, of %d recorded", len(all)))
 	}
 	s.Gap()
 	s.Table(table)

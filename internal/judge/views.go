@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A View is the result of one viewpoint, before it is combined with the others.
@@ -93,8 +94,8 @@ func ranked(views []View) []View {
 	}
 	slices.SortFunc(views, func(a, b View) int {
 		return cmp.Or(
-			firstIf(a.sawCluster())-firstIf(b.sawCluster()),
-			firstIf(a.Node == "")-firstIf(b.Node == ""),
+			order.TrueFirst(a.sawCluster(), b.sawCluster()),
+			order.TrueFirst(a.Node == "", b.Node == ""),
 			a.unknowns()-b.unknowns(),
 			cmp.Compare(a.Node, b.Node),
 		)
@@ -124,12 +125,4 @@ func (v View) measured(c collectors.Component) bool {
 // decided reports whether the view has a verdict of a check.
 func (v View) decided(id checks.ID) bool {
 	return slices.ContainsFunc(v.Findings, func(f checks.Finding) bool { return f.Check == id && f.Gap == nil })
-}
-
-// firstIf is a sort key.
-func firstIf(is bool) int {
-	if is {
-		return 0
-	}
-	return 1
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
@@ -29,7 +30,7 @@ func Young(d diagnose.Diagnosis, now time.Time) (out []YoungWork) {
 		}
 	}
 	slices.SortStableFunc(out, func(a, b YoungWork) int {
-		return cmp.Or(firstIf(a.After != nil)-firstIf(b.After != nil), cmp.Compare(b.Number(string(c.Age)), a.Number(string(c.Age))))
+		return cmp.Or(order.TrueFirst(a.After != nil, b.After != nil), cmp.Compare(b.Number(string(c.Age)), a.Number(string(c.Age))))
 	})
 	return out
 }

@@ -4,15 +4,11 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 )
 
 // Desired returns the value of a field such as spec.replicas or spec.parallelism, which defaults to 1.
-func Desired(n *int32) int32 {
-	if n == nil {
-		return 1
-	}
-	return *n
-}
+func Desired(n *int32) int32 { return ptr.Deref(n, 1) }
 
 // LastWrite returns when an object was last written, with or without its status. It is zero if the object has no managedFields.
 func LastWrite(o metav1.Object, withStatus bool) (last time.Time) {

@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/internal/advise/annotate"
 	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -210,7 +211,7 @@ func incidents(ctx context.Context, recs []*piece) (out [][]sighting, err error)
 // viewpoint get the one that asked the API.
 func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*Origin, error) {
 	slices.SortFunc(xs, func(a, b sighting) int {
-		return cmp.Or(firstIf(a.node == "")-firstIf(b.node == ""), firstIf(!a.rec.Meta.Node)-firstIf(!b.rec.Meta.Node), cmp.Compare(a.node, b.node))
+		return cmp.Or(order.TrueFirst(a.node == "", b.node == ""), order.TrueFirst(!a.rec.Meta.Node, !b.rec.Meta.Node), cmp.Compare(a.node, b.node))
 	})
 	base := xs[0]
 	o, err := open(base.piece)
@@ -252,15 +253,7 @@ func (env *Env) ofIncident(xs []sighting, open func(*piece) (*Origin, error)) (*
 func distinct(nodes []nodeCapture, own string) []nodeCapture {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n nodeCapture) bool { return own != "" && n.Name == own })
 	slices.SortStableFunc(nodes, func(a, b nodeCapture) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), firstIf(a.rec != nil)-firstIf(b.rec != nil))
+		return cmp.Or(cmp.Compare(a.Name, b.Name), order.TrueFirst(a.rec != nil, b.rec != nil))
 	})
 	return slices.CompactFunc(nodes, func(a, b nodeCapture) bool { return a.Name == b.Name })
-}
-
-// firstIf is a sort key.
-func firstIf(is bool) int {
-	if is {
-		return 0
-	}
-	return 1
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -141,9 +142,7 @@ var machines = &collectors.Fact[map[string]machineEntry]{
 						m.address = cmp.Or(m.address, a.Address)
 					}
 				}
-				m.ready = slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
-					return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-				})
+				m.ready = kube.IsNodeReady(n)
 				all[n.Name] = m
 			},
 			Done: func([]collectors.Answered) (map[string]machineEntry, error) { return all, nil },

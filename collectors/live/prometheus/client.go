@@ -13,7 +13,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -98,7 +97,7 @@ func newClient(c Config) (*client, error) {
 		transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	}
 	return &client{
-		base: u, name: "Prometheus at " + u.Host, header: header, slots: make(chan struct{}, cmp.Or(c.MaxQueries, 4)), families: map[string]map[string]bool{},
+		base: u, name: "Prometheus at " + u.Host, header: header, slots: make(chan struct{}, maxQueries), families: map[string]map[string]bool{},
 		// Credentials go where they were meant to.
 		http: &http.Client{Transport: transport, Timeout: patience, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 	}, nil
@@ -273,4 +272,5 @@ func (c *client) read(status int, text []byte, v any) *collectors.Gap {
 	return nil
 }
 
-func quoteMeta(s string) string { return regexp.QuoteMeta(s) }
+// maxQueries is how many queries run at a time.
+const maxQueries = 4

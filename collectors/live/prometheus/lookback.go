@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,7 +79,7 @@ func lookBackQuery(t *target, of collectors.Component) string {
 		}
 		total := sum("", "")
 		if sig.Above > 0 { // Prometheus 3 stores the edge 1 as 1.0
-			edge := quoteMeta(strconv.FormatFloat(sig.Above, 'f', -1, 64)) + `(\.0)?`
+			edge := regexp.QuoteMeta(strconv.FormatFloat(sig.Above, 'f', -1, 64)) + `(\.0)?`
 			total = sum("_bucket", `le="+Inf"`) + " - " + sum("_bucket", fmt.Sprintf("le=~%q", edge))
 		}
 		parts[string(sig.ID)] = total + " > 0"

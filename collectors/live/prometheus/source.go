@@ -37,16 +37,15 @@ type Source struct {
 
 // A Config says where Prometheus is and what of it is the cluster's.
 type Config struct {
-	URL        string // such as https://prometheus.example.com/prefix
-	TokenFile  string // of a bearer token
-	UserFile   string // of user:password
-	CACert     string // file that its certificate is verified by; the system's if empty
-	Headers    []string
-	Match      string // label matchers that every series of the cluster has: cluster="prod"
-	Version    string // of ktriage
-	Window     time.Duration
-	Short      time.Duration
-	MaxQueries int // at a time; 4 if zero
+	URL       string // such as https://prometheus.example.com/prefix
+	TokenFile string // of a bearer token
+	UserFile  string // of user:password
+	CACert    string // file that its certificate is verified by; the system's if empty
+	Headers   []string
+	Match     string // label matchers that every series of the cluster has: cluster="prod"
+	Version   string // of ktriage
+	Window    time.Duration
+	Short     time.Duration
 }
 
 // Open makes a Source, and asks Prometheus what time it is: who cannot be asked

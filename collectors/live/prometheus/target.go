@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -215,7 +216,7 @@ func (s *Source) roster(ctx context.Context, r role) ([]*target, *collectors.Gap
 	}
 	jobs, instances := map[string]bool{}, map[string]bool{}
 	for _, x := range found {
-		jobs[quoteMeta(x.Metric["job"])], instances[quoteMeta(x.Metric["instance"])] = true, true
+		jobs[regexp.QuoteMeta(x.Metric["job"])], instances[regexp.QuoteMeta(x.Metric["instance"])] = true, true
 	}
 	// Of each process there is one start, with the labels of its target alone.
 	query := fmt.Sprintf(`process_start_time_seconds{job=~%q,instance=~%q%s}`, strings.Join(sortedKeys(jobs), "|"), strings.Join(sortedKeys(instances), "|"), prefixed(s.match))

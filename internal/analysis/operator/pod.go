@@ -75,7 +75,7 @@ func podsFact(lead Lead, workload *collectors.Fact[Workload]) *collectors.Fact[E
 		},
 		Ask: func(s *collectors.Snapshot, _ collectors.Target) []collectors.Request {
 			w, _ := workload.One(s)
-			return []collectors.Request{list(lead.podsPath(w))}
+			return []collectors.Request{collectors.ListOf(lead.podsPath(w))}
 		},
 		Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[Examination] {
 			w, _ := workload.One(s)

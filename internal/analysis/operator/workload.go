@@ -54,10 +54,10 @@ func workloadFact(lead Lead) *collectors.Fact[Workload] {
 		Targets: collectors.Single(everything),
 		Ask: func(*collectors.Snapshot, collectors.Target) (requests []collectors.Request) {
 			for _, resource := range []string{"deployments", "statefulsets", "daemonsets"} {
-				requests = append(requests, list("/apis/apps/v1/namespaces/"+url.PathEscape(lead.Namespace)+"/"+resource))
+				requests = append(requests, collectors.ListOf("/apis/apps/v1/namespaces/"+url.PathEscape(lead.Namespace)+"/"+resource))
 			}
 			if name := lead.nameElsewhere(); name != "" {
-				requests = append(requests, list("/apis/apps/v1/deployments?fieldSelector="+url.QueryEscape("metadata.name="+name)))
+				requests = append(requests, collectors.ListOf("/apis/apps/v1/deployments?fieldSelector="+url.QueryEscape("metadata.name="+name)))
 			}
 			return requests
 		},
@@ -73,10 +73,6 @@ func workloadFact(lead Lead) *collectors.Fact[Workload] {
 			}
 		},
 	}
-}
-
-func list(path string) collectors.Request {
-	return collectors.Request{Verb: collectors.List, URL: "kube:" + path}
 }
 
 func workloadOf(object objects.Object) (w Workload, ok bool) {

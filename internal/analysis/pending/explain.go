@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -180,7 +181,7 @@ func (g *grouper) preempting(x *Group, w pods.Waiter) bool {
 	}
 	var victims []*corev1.Pod
 	for _, p := range g.in.World.Pods {
-		if p.Spec.NodeName == w.Nominated && p.DeletionTimestamp != nil && priority(p) < w.Priority {
+		if p.Spec.NodeName == w.Nominated && p.DeletionTimestamp != nil && corev1helpers.PodPriority(p) < w.Priority {
 			victims = append(victims, p)
 		}
 	}
@@ -195,7 +196,7 @@ func (g *grouper) preempting(x *Group, w pods.Waiter) bool {
 		if s := p.DeletionGracePeriodSeconds; s != nil {
 			grace = time.Duration(*s) * time.Second
 		}
-		e := fmt.Sprintf("pod %s/%s of priority %d has been terminating for %s", p.Namespace, p.Name, priority(p), checks.Span(now.Sub(p.DeletionTimestamp.Add(-grace))))
+		e := fmt.Sprintf("pod %s/%s of priority %d has been terminating for %s", p.Namespace, p.Name, corev1helpers.PodPriority(p), checks.Span(now.Sub(p.DeletionTimestamp.Add(-grace))))
 		if late := now.Sub(p.DeletionTimestamp.Time); late > 0 {
 			e += fmt.Sprintf(", %s past its grace period", checks.Span(late))
 			if late > overdue {
@@ -218,13 +219,6 @@ func (g *grouper) preempting(x *Group, w pods.Waiter) bool {
 		}
 	}
 	return true
-}
-
-func priority(p *corev1.Pod) int32 {
-	if p.Spec.Priority == nil {
-		return 0
-	}
-	return *p.Spec.Priority
 }
 
 // judge explains a pod by the model, and reports whether that could.

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // maxEvidence bounds the evidence of one function: each node of a large cluster can have a finding.
@@ -89,8 +90,8 @@ func signsOf(f function.Function, subjects []function.Subject) (signs []sign) {
 	}
 	signs = weighAgainstSuccesses(signs)
 	slices.SortStableFunc(signs, func(a, b sign) int {
-		return cmp.Or(b.state.Compare(a.state), first(a.own, b.own), first(!a.Observation.Logged, !b.Observation.Logged),
-			first(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
+		return cmp.Or(b.state.Compare(a.state), order.TrueFirst(a.own, b.own), order.TrueFirst(!a.Observation.Logged, !b.Observation.Logged),
+			order.TrueFirst(!a.Partial, !b.Partial), b.Success().Compare(a.Success()))
 	})
 	return signs
 }
@@ -162,17 +163,6 @@ func separateEtcds(signs []sign) (stores []string) {
 	}
 	slices.Sort(stores)
 	return slices.Compact(stores)
-}
-
-// first orders true before false.
-func first(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }
 
 // Loopback reports whether a host:port address is a loopback one, and so names a different server on each node.

@@ -8,6 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/entity"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A Candidate is an unobserved condition that could explain a problem's root.
@@ -134,10 +135,10 @@ func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidat
 	}
 	slices.SortStableFunc(out, func(a, b Candidate) int {
 		return cmp.Or(
-			prefer(isIdleOwner(a), isIdleOwner(b)),
-			prefer(root.suggests(a), root.suggests(b)),
-			prefer(!root.quotesLogOf(a), !root.quotesLogOf(b)),
-			prefer(a.Unobserved != "", b.Unobserved != ""),
+			order.TrueFirst(isIdleOwner(a), isIdleOwner(b)),
+			order.TrueFirst(root.suggests(a), root.suggests(b)),
+			order.TrueFirst(!root.quotesLogOf(a), !root.quotesLogOf(b)),
+			order.TrueFirst(a.Unobserved != "", b.Unobserved != ""),
 			cmp.Compare(distance[a], distance[b]),
 		)
 	})
@@ -176,7 +177,7 @@ func (p Problem) Separators() []Candidate {
 		return n
 	}
 	return slices.SortedStableFunc(slices.Values(p.Candidates), func(a, b Candidate) int {
-		return cmp.Or(prefer(isIdleOwner(a), isIdleOwner(b)), decides(b)-decides(a))
+		return cmp.Or(order.TrueFirst(isIdleOwner(a), isIdleOwner(b)), decides(b)-decides(a))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -133,7 +134,7 @@ func (o *observation) directness() float64 {
 func bySpecificity(a, b *observation) int {
 	return cmp.Or(
 		cmp.Compare(b.class(), a.class()),
-		prefer(!a.Logged, !b.Logged),
+		order.TrueFirst(!a.Logged, !b.Logged),
 		cmp.Compare(b.number(c.Rank), a.number(c.Rank)),
 	)
 }
@@ -152,7 +153,7 @@ func (t *topology) sortRoots(roots []*observation, tree tree) {
 		}
 	}
 	slices.SortStableFunc(roots, func(a, b *observation) int {
-		return cmp.Or(compareEvidence(a, b), prefer(critical[a], critical[b]), cmp.Compare(a.index, b.index))
+		return cmp.Or(compareEvidence(a, b), order.TrueFirst(critical[a], critical[b]), cmp.Compare(a.index, b.index))
 	})
 }
 
@@ -160,19 +161,8 @@ func compareEvidence(a, b *observation) int {
 	return cmp.Or(
 		bySpecificity(a, b),
 		cmp.Compare(b.Status.Severity(), a.Status.Severity()),
-		prefer(a.Has(c.Leader), b.Has(c.Leader)),
-		prefer(a.Has(c.WritePath), b.Has(c.WritePath)),
-		prefer(a.node != "", b.node != ""), // an instance says more than the address that it shares
+		order.TrueFirst(a.Has(c.Leader), b.Has(c.Leader)),
+		order.TrueFirst(a.Has(c.WritePath), b.Has(c.WritePath)),
+		order.TrueFirst(a.node != "", b.node != ""), // an instance says more than the address that it shares
 	)
-}
-
-// prefer orders true before false.
-func prefer(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -46,6 +47,6 @@ func (t *topology) recurring(p Problem) *checks.Finding {
 		return nil
 	}
 	return slices.MinFunc(found, func(a, b *observation) int {
-		return cmp.Or(prefer(linked(a), linked(b)), cmp.Compare(b.number(c.Rank), a.number(c.Rank)))
+		return cmp.Or(order.TrueFirst(linked(a), linked(b)), cmp.Compare(b.number(c.Rank), a.number(c.Rank)))
 	}).Finding
 }

@@ -8,6 +8,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/link"
+	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
@@ -93,14 +94,14 @@ var edits = []setup.Edit{setup.Removed, setup.Altered, setup.Added, setup.Touche
 
 func (a settingCandidate) compare(b settingCandidate) int {
 	return cmp.Or(
-		prefer(a.IsFault, b.IsFault),
-		prefer(a.IsMentioned, b.IsMentioned),
-		prefer(a.IsReached, b.IsReached),
-		prefer(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
-		prefer(a.IsServed, b.IsServed),
-		prefer(!a.deliberate, !b.deliberate),
-		prefer(!a.superseded, !b.superseded),
-		prefer(!a.suspect.Peripheral, !b.suspect.Peripheral),
+		order.TrueFirst(a.IsFault, b.IsFault),
+		order.TrueFirst(a.IsMentioned, b.IsMentioned),
+		order.TrueFirst(a.IsReached, b.IsReached),
+		order.TrueFirst(a.suspect.Edit != setup.Touched, b.suspect.Edit != setup.Touched),
+		order.TrueFirst(a.IsServed, b.IsServed),
+		order.TrueFirst(!a.deliberate, !b.deliberate),
+		order.TrueFirst(!a.superseded, !b.superseded),
+		order.TrueFirst(!a.suspect.Peripheral, !b.suspect.Peripheral),
 		slices.Index(edits, a.suspect.Edit)-slices.Index(edits, b.suspect.Edit),
 		b.suspect.At.Compare(a.suspect.At),
 	)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // A tree holds the chosen cause of each observation, or nil for a root.
@@ -13,10 +14,10 @@ type tree []*edge
 // compareEdges orders the model's edges to one effect, the best-evidenced first.
 func compareEdges(a, b edge) int {
 	return cmp.Or(
-		prefer(!a.cause.isUndatedCount(), !b.cause.isUndatedCount()),
+		order.TrueFirst(!a.cause.isUndatedCount(), !b.cause.isUndatedCount()),
 		cmp.Compare(b.strength, a.strength),
 		cmp.Compare(b.cause.class(), a.cause.class()),
-		prefer(a.cause.Has(c.Fatal), b.cause.Has(c.Fatal)),
+		order.TrueFirst(a.cause.Has(c.Fatal), b.cause.Has(c.Fatal)),
 		cmp.Compare(a.steps, b.steps),
 		compareRoots(a.cause, b.cause),
 	)

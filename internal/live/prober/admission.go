@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -77,7 +78,7 @@ func (at placement) couldPreempt(pod corev1.PodSpec) bool {
 // the dry run. It records a preemption that has already begun.
 func (p *probe) checkStored(o corev1.Pod) error {
 	// The scheduler also nominates a node for a pod that it is about to bind.
-	if o.Status.NominatedNodeName != "" && podCondition(o, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable {
+	if o.Status.NominatedNodeName != "" && kube.PodCondition(&o, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable {
 		p.result.PreemptedOn = o.Status.NominatedNodeName
 		return skipf("the scheduler began to preempt pods on node %s for ktriage's test pod", p.result.PreemptedOn)
 	}

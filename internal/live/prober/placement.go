@@ -88,10 +88,7 @@ func (p *probe) podsOn(ctx context.Context, node string) ([]corev1.Pod, error) {
 // If none takes pods, the scheduler will say so.
 func chooseNodes(nodes []corev1.Node, image string) (at placement) {
 	rank := func(n corev1.Node) (r int) {
-		ready := slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-		})
-		if !ready || n.Spec.Unschedulable || n.Labels[corev1.LabelOSStable] == "windows" {
+		if !kube.IsNodeReady(&n) || n.Spec.Unschedulable || n.Labels[corev1.LabelOSStable] == "windows" {
 			r |= 4
 		}
 		if image == "" && len(pauseImages(n)) == 0 {

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/neterr"
 )
 
@@ -133,7 +134,7 @@ func (p *probe) hasOtherProxy(ctx context.Context) (found bool) {
 			return false
 		}
 		isNetworkPlugin := functions.MayImplementServices(&o) && !strings.Contains(o.Name, "proxy") // unlike HAProxy
-		found = found || (isNetworkPlugin && podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue)
+		found = found || (isNetworkPlugin && kube.PodCondition(&o, corev1.PodReady).Status == corev1.ConditionTrue)
 	}
 	return found
 }

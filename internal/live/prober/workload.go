@@ -17,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 const (
@@ -163,7 +164,7 @@ func (p *probe) noReplicaSet(ctx context.Context) error {
 func (p *probe) scheduled(ctx context.Context) error {
 	var c corev1.PodCondition
 	return p.awaitPod(ctx, func(o corev1.Pod) error {
-		switch c = podCondition(o, corev1.PodScheduled); {
+		switch c = kube.PodCondition(&o, corev1.PodScheduled); {
 		case o.Spec.NodeName != "":
 			return nil
 		case c.Reason == corev1.PodReasonUnschedulable:
@@ -190,7 +191,7 @@ func (p *probe) ready(ctx context.Context) error {
 	err := p.awaitPod(ctx, func(o corev1.Pod) error {
 		last = o
 		waitsOnlyForClients := p.clients != nil && isContainerReady(o, container)
-		if podCondition(o, corev1.PodReady).Status == corev1.ConditionTrue || waitsOnlyForClients {
+		if kube.PodCondition(&o, corev1.PodReady).Status == corev1.ConditionTrue || waitsOnlyForClients {
 			return nil
 		}
 		if strings.HasPrefix(o.Status.Reason, "OutOf") {
@@ -272,13 +273,6 @@ func (p *probe) terminated(ctx context.Context) error {
 		}
 		return pending("ktriage's test pod is still terminating")
 	}, func() string { return p.lastEvent(ctx, "Pod", p.pod) })
-}
-
-func podCondition(o corev1.Pod, t corev1.PodConditionType) corev1.PodCondition {
-	if i := slices.IndexFunc(o.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == t }); i >= 0 {
-		return o.Status.Conditions[i]
-	}
-	return corev1.PodCondition{}
 }
 
 // eventsOf returns an object's Events, or none if they cannot be read.

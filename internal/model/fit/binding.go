@@ -7,7 +7,9 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 )
 
 // What the scheduler says of volumes on a node, in its order.
@@ -169,7 +171,7 @@ func (c *cycle) match(p *podClaim, n *nodeInfo, chosen map[string]bool) *volume 
 	var selector labels.Selector
 	if s := p.claim.Spec.Selector; s != nil {
 		var err error
-		if selector, err = selectorOf(s); err != nil {
+		if selector, err = metav1.LabelSelectorAsSelector(s); err != nil {
 			return nil
 		}
 	}
@@ -179,7 +181,7 @@ func (c *cycle) match(p *podClaim, n *nodeInfo, chosen map[string]bool) *volume 
 		promised := promisedTo(v.PersistentVolume, p.claim)
 		capacity := v.Spec.Capacity[v1.ResourceStorage]
 		if chosen[v.Name] || v.Spec.ClaimRef != nil && !promised || capacity.Cmp(want) < 0 || v.DeletionTimestamp != nil ||
-			mode(v.Spec.VolumeMode) != mode(p.claim.Spec.VolumeMode) || deref(v.Spec.VolumeAttributesClassName) != deref(p.claim.Spec.VolumeAttributesClassName) {
+			ptr.Deref(v.Spec.VolumeMode, v1.PersistentVolumeFilesystem) != ptr.Deref(p.claim.Spec.VolumeMode, v1.PersistentVolumeFilesystem) || ptr.Deref(v.Spec.VolumeAttributesClassName, "") != ptr.Deref(p.claim.Spec.VolumeAttributesClassName, "") {
 			continue
 		}
 		if promised {
@@ -206,20 +208,6 @@ func (c *cycle) match(p *podClaim, n *nodeInfo, chosen map[string]bool) *volume 
 func promisedTo(v *v1.PersistentVolume, c *v1.PersistentVolumeClaim) bool {
 	r := v.Spec.ClaimRef
 	return r != nil && r.Name == c.Name && r.Namespace == c.Namespace && (r.UID == "" || r.UID == c.UID)
-}
-
-func mode(m *v1.PersistentVolumeMode) v1.PersistentVolumeMode {
-	if m == nil {
-		return v1.PersistentVolumeFilesystem
-	}
-	return *m
-}
-
-func deref(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }
 
 func accessModes(v *v1.PersistentVolume, c *v1.PersistentVolumeClaim) bool {

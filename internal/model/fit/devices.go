@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/dynamic-resource-allocation/resourceclaim"
+	"k8s.io/utils/ptr"
 
 	"github.com/ktriage/ktriage/internal/model/fit/dra"
 )
@@ -213,7 +214,7 @@ func (c *cycle) notReady(claim *resourcev1.ResourceClaim) string {
 		var conditions []metav1.Condition
 		for j := range claim.Status.Devices {
 			d := &claim.Status.Devices[j]
-			if d.Driver == x.Driver && d.Pool == x.Pool && d.Device == x.Device && deref((*string)(d.ShareID)) == deref((*string)(x.ShareID)) {
+			if d.Driver == x.Driver && d.Pool == x.Pool && d.Device == x.Device && ptr.Deref((*string)(d.ShareID), "") == ptr.Deref((*string)(x.ShareID), "") {
 				conditions = d.Conditions
 			}
 		}

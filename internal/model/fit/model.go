@@ -10,6 +10,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 )
@@ -150,7 +151,7 @@ func New(c Cluster) *Model {
 	}
 	m.devices = newDevices(&c)
 	for _, x := range c.PodDisruptionBudgets {
-		if s, err := selectorOf(x.Spec.Selector); err == nil && !s.Empty() {
+		if s, err := metav1.LabelSelectorAsSelector(x.Spec.Selector); err == nil && !s.Empty() {
 			m.budgets = append(m.budgets, budget{x, s})
 		}
 	}

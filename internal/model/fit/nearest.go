@@ -8,6 +8,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 )
 
 // Nearest finds the volume that comes closest to matching a claim, and says why it
@@ -96,11 +97,11 @@ func mismatches(c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) (why []stri
 	if has, wants := v.Spec.VolumeMode, c.Spec.VolumeMode; has != nil && wants != nil && *has != *wants {
 		differs("volume mode", string(*has), string(*wants))
 	}
-	if has, wants := deref(v.Spec.VolumeAttributesClassName), deref(c.Spec.VolumeAttributesClassName); has != wants {
+	if has, wants := ptr.Deref(v.Spec.VolumeAttributesClassName, ""), ptr.Deref(c.Spec.VolumeAttributesClassName, ""); has != wants {
 		differs("VolumeAttributesClass", fmt.Sprintf("%q", has), fmt.Sprintf("%q", wants))
 	}
 	if s := c.Spec.Selector; s != nil && c.Spec.VolumeName == "" && !promisedTo(v, c) {
-		if selector, err := selectorOf(s); err == nil && !selector.Matches(labels.Set(v.Labels)) {
+		if selector, err := metav1.LabelSelectorAsSelector(s); err == nil && !selector.Matches(labels.Set(v.Labels)) {
 			why = append(why, "does not match the claim's selector "+metav1.FormatLabelSelector(s))
 		}
 	}

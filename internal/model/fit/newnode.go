@@ -11,6 +11,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	resourcehelper "k8s.io/component-helpers/resource"
 )
 
@@ -81,7 +82,7 @@ func (s *search) byNewNode(begin variant) {
 			}
 			where := ""
 			if len(l) > 0 {
-				where = " and labels " + labelText(l)
+				where = " and labels " + labels.Set(l).String()
 			}
 			if len(x.Drivers) > 0 {
 				where += " and CSI driver " + strings.Join(x.Drivers, ", ")
@@ -130,14 +131,6 @@ func (m *Model) outgrows(a *amounts) bool {
 		}
 		return true
 	})
-}
-
-func labelText(l map[string]string) string {
-	var parts []string
-	for _, k := range slices.Sorted(maps.Keys(l)) {
-		parts = append(parts, k+"="+l[k])
-	}
-	return strings.Join(parts, ",")
 }
 
 // withDevices are nodes that have devices, one of each kind of them, the last with
@@ -299,7 +292,7 @@ func (v variant) labelSets(c *cycle) []map[string]string {
 				return // where all nodes are in zones a new one is in one too
 			}
 		}
-		if s := labelText(l); !seen[s] && len(out) < 48 {
+		if s := labels.Set(l).String(); !seen[s] && len(out) < 48 {
 			seen[s] = true
 			out = append(out, l)
 		}

@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // spreadOptions loosen a spread constraint, the least first: its skew, the number of
@@ -131,15 +133,8 @@ func (v variant) relaxOthers(pods []*podInfo, t *Term) []edit {
 	}
 	refs := podRefs(pods)
 	return []edit{{Edit: Edit{Kind: RelaxAffinity, Object: pods[0].ref(), Of: t.Of, Terms: terms}, harm: Disrupts, cost: 6.5 + float64(len(pods)),
-		text: fmt.Sprintf("drop the anti-affinity of %s by %s that keeps the pod away (%s), and recreate %s", names(refs), t.TopologyKey, t.Expression, themOrIt(len(refs))),
+		text: fmt.Sprintf("drop the anti-affinity of %s by %s that keeps the pod away (%s), and recreate %s", names(refs), t.TopologyKey, t.Expression, phrase.Agree(len(refs), "it", "them")),
 		do:   func(m *Model, p *v1.Pod) (*Model, *v1.Pod) { return m.exchange(relaxed), p }}}
-}
-
-func themOrIt(n int) string {
-	if n == 1 {
-		return "it"
-	}
-	return "them"
 }
 
 // exchange is the model with some pods on nodes as they would be made anew.

@@ -7,6 +7,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
+
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // bindingOptions get a claim of the pod a volume that can be used on the node.
@@ -81,7 +83,7 @@ func (v variant) deviceOptions(node string, f *Failure) []edit {
 			refs = append(refs, ref(c))
 		}
 		out = append(out, edit{Edit: Edit{Kind: FreeDevices, Object: Ref{Kind: Nodes, Name: node}, Claims: refs}, cost: 5, harm: Others,
-			text: fmt.Sprintf("delete %s, which no pod uses and which %s devices on node %s", names(refs), holdOrHolds(len(refs)), node), do: givenBack(idle)})
+			text: fmt.Sprintf("delete %s, which no pod uses and which %s devices on node %s", names(refs), phrase.Agree(len(refs), "holds", "hold"), node), do: givenBack(idle)})
 	}
 	for _, c := range used {
 		var pods []*podInfo
@@ -108,13 +110,6 @@ func (v variant) deviceOptions(node string, f *Failure) []edit {
 		}
 	}
 	return out
-}
-
-func holdOrHolds(n int) string {
-	if n == 1 {
-		return "holds"
-	}
-	return "hold"
 }
 
 // givenBack ends the allocation of resource claims.

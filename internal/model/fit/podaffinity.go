@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -38,11 +39,11 @@ func affinityTerms(p *v1.Pod, terms []v1.PodAffinityTerm) ([]affinityTerm, error
 		if t.TopologyKey == "" {
 			continue // the place of one that was dropped
 		}
-		s, err := selectorOf(t.LabelSelector)
+		s, err := metav1.LabelSelectorAsSelector(t.LabelSelector)
 		if err != nil {
 			return nil, err
 		}
-		ns, err := selectorOf(t.NamespaceSelector)
+		ns, err := metav1.LabelSelectorAsSelector(t.NamespaceSelector)
 		if err != nil {
 			return nil, err
 		}

@@ -44,7 +44,7 @@ func (c *cycle) spreadConstraints() {
 		if t.WhenUnsatisfiable != v1.DoNotSchedule {
 			continue
 		}
-		s, err := selectorOf(t.LabelSelector)
+		s, err := metav1.LabelSelectorAsSelector(t.LabelSelector)
 		if err != nil {
 			c.failing = fmt.Sprintf("running PreFilter plugin %q: get constraints from pod: %v", PodTopologySpread, err)
 			return
@@ -223,7 +223,7 @@ func (m *Model) defaultSelector(pod *v1.Pod) labels.Selector {
 		return selector
 	}
 	with := func(s *metav1.LabelSelector) labels.Selector {
-		if other, err := selectorOf(s); err == nil {
+		if other, err := metav1.LabelSelectorAsSelector(s); err == nil {
 			if rs, ok := other.Requirements(); ok {
 				return selector.Add(rs...)
 			}

@@ -10,7 +10,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/component-helpers/storage/ephemeral"
 	csitranslation "k8s.io/csi-translation-lib"
@@ -462,8 +461,4 @@ func (c *cycle) volumeZone(n *nodeInfo, r *result) {
 				Volume: &VolumeRef{Volume: z.volume}, Term: &Term{Of: "volumeZone", Index: i, Expression: z.key + "=" + strings.Join(z.values, ","), TopologyKey: z.key, TopologyValue: got}})
 		}
 	}
-}
-
-func selectorOf(s *metav1.LabelSelector) (labels.Selector, error) {
-	return metav1.LabelSelectorAsSelector(s)
 }

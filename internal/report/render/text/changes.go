@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -54,7 +55,7 @@ func showChanges(s *layout.Screen, c *report.Changes, verbose bool) {
 	showChangedSettings(s, c.Settings)
 	s.Gap()
 	if c.Same > 0 {
-		s.Row("Same", part.Counted(c.Same, "problem or symptom is", "problems or symptoms are")+" as bad as before.")
+		s.Row("Same", phrase.Counted(c.Same, "problem or symptom is", "problems or symptoms are")+" as bad as before.")
 	}
 	s.Row("Checks", coverageChanges(c.Changes)...)
 	if hasHidden {
@@ -79,11 +80,11 @@ func changesConclusion(c *report.Changes, problems []report.Change) (tone layout
 	singular, plural := "problem is ", "problems are "
 	for _, kind := range []report.ChangeKind{report.NewTrouble, report.Worse, report.Better, report.Gone} {
 		if counts[kind] > 0 {
-			clauses = append(clauses, part.Counted(counts[kind], singular, plural)+string(kind))
+			clauses = append(clauses, phrase.Counted(counts[kind], singular, plural)+string(kind))
 			singular, plural = "is ", "are "
 		}
 	}
-	conclusion = part.And(clauses)
+	conclusion = phrase.And(clauses)
 	isWorse, isBetter := counts[report.NewTrouble]+counts[report.Worse] > 0, counts[report.Better]+counts[report.Gone] > 0
 	switch {
 	case isWorse && isBetter:
@@ -154,7 +155,7 @@ func changedSymptoms(problem report.Change, related []report.Change) string {
 	case count == 0:
 		return ""
 	case problem.Kind == report.Gone || problem.Kind == report.Better:
-		return part.Counted(count, "of its symptoms is", "of its symptoms are") + " better or gone too."
+		return phrase.Counted(count, "of its symptoms is", "of its symptoms are") + " better or gone too."
 	case worst != status:
 		return fmt.Sprintf("It has %s, which -v lists. The worst is %s.", checks.Count(count, "new or worse symptom"), part.State(worst))
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
@@ -81,7 +82,7 @@ func upgradeConclusion(r *report.Report) string {
 	case report.Go:
 		return "Nothing blocks " + upgrade
 	case report.NoGo:
-		return part.Counted(r.Totals.Critical, "problem blocks ", "problems block ") + upgrade
+		return phrase.Counted(r.Totals.Critical, "problem blocks ", "problems block ") + upgrade
 	}
 	return "Data is missing to approve " + upgrade
 }

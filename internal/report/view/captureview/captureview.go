@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
-	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -83,7 +83,7 @@ func Show(s *layout.Screen, file string, rec *capture.Recording) {
 	s.Table(contents(all))
 	s.Gap()
 	if m.Left > 0 {
-		s.Row("Note", part.Counted(m.Left, "reply was", "replies were")+" omitted, because the size limit was reached.")
+		s.Row("Note", phrase.Counted(m.Left, "reply was", "replies were")+" omitted, because the size limit was reached.")
 	}
 }
 

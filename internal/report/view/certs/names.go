@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/inventory"
-	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 var (
@@ -26,7 +26,7 @@ func describe(kind, of string) string {
 	noun := cmp.Or(kindNames[kind], kind)
 	server, instances, _ := strings.Cut(of, "/")
 	if instances != "" {
-		instances = " on " + part.And(strings.Split(instances, ", "))
+		instances = " on " + phrase.And(strings.Split(instances, ", "))
 	}
 	switch {
 	case ownerNames[of] != "":
@@ -52,5 +52,5 @@ func apiServers(targets []string) string {
 	if len(names) == 0 {
 		return "API server"
 	}
-	return "API server on " + part.And(names)
+	return "API server on " + phrase.And(names)
 }

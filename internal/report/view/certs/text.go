@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -93,7 +94,7 @@ func (r Row) name() string {
 	if r.Node == "" {
 		return describe(r.Kind, r.Of)
 	}
-	return describe(r.Kind, r.Of) + " on " + part.And(strings.Split(r.Node, ", "))
+	return describe(r.Kind, r.Of) + " on " + phrase.And(strings.Split(r.Node, ", "))
 }
 
 // left says how much longer a certificate is valid.

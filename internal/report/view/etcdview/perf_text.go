@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/report/view/vitalsview"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -105,7 +106,7 @@ func problemTable(problems [][]PerfFinding) layout.Table {
 		}
 		text := layout.Sentence(cmp.Or(worst.cause, worst.Summary))
 		if len(others) > 0 {
-			text += " This also affects " + part.And(others) + "."
+			text += " This also affects " + phrase.And(others) + "."
 		}
 		t.Rows = append(t.Rows, []layout.Cell{{Text: part.State(worst.Status), Tone: part.Tone(worst.Status)}, {Text: cmp.Or(worst.Target, "all")}, {Text: text}})
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -77,7 +78,7 @@ func addGaps(s *layout.Screen, gaps []Gap) {
 				names = append(names, other.Of)
 			}
 		}
-		s.Row(label, fmt.Sprintf("Could not get %s from %s.", g.What, part.And(slices.Compact(names))))
+		s.Row(label, fmt.Sprintf("Could not get %s from %s.", g.What, phrase.And(slices.Compact(names))))
 		s.Hang(s.Label("")+"  ", layout.Plain, layout.Sentence(part.Reason(cmp.Or(g.Detail, string(g.Reason)))))
 		label = ""
 	}

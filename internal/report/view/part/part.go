@@ -2,11 +2,9 @@
 package part
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -39,14 +37,3 @@ func Entry(s *layout.Screen, tone layout.Tone, state, text string) {
 	s.Gap()
 	s.Hang(term.Pad(s.Paint(tone, state)+" ", layout.Margin), layout.Plain, text)
 }
-
-// Counted returns a count with the words that agree with it: "1 pod waits", "2 pods wait".
-func Counted(n int, singular, plural string) string {
-	if n == 1 {
-		return "1 " + singular
-	}
-	return fmt.Sprintf("%d %s", n, plural)
-}
-
-// And joins clauses: "a, b and c".
-func And(clauses []string) string { return phrase.And(clauses) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -13,10 +14,10 @@ import (
 func limits(s *layout.Screen, tb pending.Table) {
 	s.Gap()
 	if len(tb.NotModelled) > 0 {
-		s.Row("Note", "ktriage's simulation of the scheduler leaves out "+part.And(tb.NotModelled)+".")
+		s.Row("Note", "ktriage's simulation of the scheduler leaves out "+phrase.And(tb.NotModelled)+".")
 	}
 	if tb.NotListed > 0 {
-		s.Row("Note", part.Counted(tb.NotListed, "more Pending pod was", "more Pending pods were")+" not examined.")
+		s.Row("Note", phrase.Counted(tb.NotListed, "more Pending pod was", "more Pending pods were")+" not examined.")
 	}
 	var missing []part.Missing
 	for _, u := range tb.Unseen {

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/workload"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -69,12 +70,12 @@ func headline(s *layout.Screen, tb pending.Table) {
 	case len(tb.Groups) > 1:
 		var counts []string
 		if tb.Pending > 0 {
-			counts = append(counts, part.Counted(tb.Pending, "pod is", "pods are")+" Pending")
+			counts = append(counts, phrase.Counted(tb.Pending, "pod is", "pods are")+" Pending")
 		}
 		if tb.NotCreated > 0 {
 			counts = append(counts, checks.Count(tb.NotCreated, "pod")+" could not be created")
 		}
-		s.Headline(layout.Warning, waiting, fmt.Sprintf("%s, for %d reasons", part.And(counts), len(tb.Groups)))
+		s.Headline(layout.Warning, waiting, fmt.Sprintf("%s, for %d reasons", phrase.And(counts), len(tb.Groups)))
 	case slices.ContainsFunc(tb.Unseen, func(u pending.Unseen) bool { return u.What == "pending pods" }):
 		part.Headline(s, checks.Unknown, "Pending pods could not be listed")
 	case tb.NotListed > 0:
@@ -104,7 +105,7 @@ var states = map[pending.Turn]string{
 }
 
 func groupTitle(g pending.Group) string {
-	title := part.Counted(g.Pods, "pod is ", "pods are ") + states[g.Turn]
+	title := phrase.Counted(g.Pods, "pod is ", "pods are ") + states[g.Turn]
 	switch age := g.Oldest.Duration(); {
 	case age < time.Second:
 		return title
@@ -186,7 +187,7 @@ func workloads(g pending.Group) string {
 	if g.More > 0 {
 		names = append(names, fmt.Sprintf("%d more", g.More))
 	}
-	return part.And(names)
+	return phrase.And(names)
 }
 
 // hasExample reports whether the group has a pod that its workloads do not already name.
@@ -262,6 +263,6 @@ func instructions(c pending.Change) []string {
 	if undo := step.Cost.Undo; undo != effect.Needless && undo != effect.Journal {
 		add("to undo this step, ", string(undo))
 	}
-	add("in the command, fill in ", part.And(step.Line.Blanks))
+	add("in the command, fill in ", phrase.And(step.Line.Blanks))
 	return sentences
 }

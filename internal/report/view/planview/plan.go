@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -129,7 +130,7 @@ func describeCluster(state remediate.State) string {
 			names = append(names, m.Name)
 		}
 	}
-	return "etcd cluster " + state.ClusterID + " has the members " + part.And(names) + "."
+	return "etcd cluster " + state.ClusterID + " has the members " + phrase.And(names) + "."
 }
 
 // detail returns the lead of a row below a step.

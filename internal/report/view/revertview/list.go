@@ -2,7 +2,7 @@
 package revertview
 
 import (
-	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
@@ -26,7 +26,7 @@ func List(s *layout.Screen, all []Change) *layout.Screen {
 	if possible == 0 {
 		s.Headline(layout.Strong, "CHANGES", "No change was found that ktriage can take back")
 	} else {
-		s.Headline(layout.Strong, "CHANGES", part.Counted(possible, "change", "changes")+" can be taken back")
+		s.Headline(layout.Strong, "CHANGES", phrase.Counted(possible, "change", "changes")+" can be taken back")
 	}
 	for _, c := range all {
 		s.Gap()

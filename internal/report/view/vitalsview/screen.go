@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/view/part"
@@ -29,7 +30,7 @@ func Draw(s *layout.Screen, r *report.Report) {
 		return
 	}
 	if missing := unmeasured(r); len(missing) > 0 {
-		s.Row("Unknown", "No metrics were read from "+part.And(missing)+".", layout.Sentence(r.Cluster.Means))
+		s.Row("Unknown", "No metrics were read from "+phrase.And(missing)+".", layout.Sentence(r.Cluster.Means))
 	}
 	s.Row("Cluster", ClusterName(r.Cluster))
 	s.Row("Sampled", sampling(r))
