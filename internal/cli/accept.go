@@ -11,9 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/view/acceptview"
 	"github.com/ktriage/ktriage/internal/run"
-	"github.com/ktriage/ktriage/internal/run/accept"
 	"github.com/ktriage/ktriage/internal/run/delivery"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -113,10 +111,10 @@ func (a *app) runAccept(ctx context.Context, f *acceptFlags, name string) error 
 		return a.failure
 	}
 	if name == "" {
-		fmt.Fprint(a.Stdout, a.Rename(acceptview.List(a.screen(), rep)))
+		fmt.Fprint(a.Stdout, a.Rename(acceptanceList(a.screen(), rep)))
 		return exitIfCritical(rep.Status)
 	}
-	problem, acceptance, err := accept.Choose(rep, name)
+	problem, acceptance, err := chooseAcceptance(rep, name)
 	if err != nil {
 		return err
 	}
@@ -127,12 +125,12 @@ func (a *app) runAccept(ctx context.Context, f *acceptFlags, name string) error 
 	if err := store.Edit(ctx, func(old []byte) ([]byte, error) { return config.WithAcceptance(store.String(), old, acceptance) }); err != nil {
 		return err
 	}
-	fmt.Fprint(a.Stdout, acceptview.Accepted(a.screen(), problem, acceptance))
+	fmt.Fprint(a.Stdout, acceptedText(a.screen(), problem, acceptance))
 	return nil
 }
 
 // acceptanceStore returns where acceptances go, and how to get the report whose problems can be accepted there.
-func (a *app) acceptanceStore(ctx context.Context, f *acceptFlags) (accept.Store, func(context.Context) (*report.Report, error), error) {
+func (a *app) acceptanceStore(ctx context.Context, f *acceptFlags) (acceptStore, func(context.Context) (*report.Report, error), error) {
 	if f.to.ConfigMap != "" {
 		d, err := delivery.Open(ctx, a.Env, &f.source.Kube, &f.to)
 		if err != nil {
@@ -144,7 +142,7 @@ func (a *app) acceptanceStore(ctx context.Context, f *acceptFlags) (accept.Store
 	if path == "" {
 		return nil, nil, usererr.Hint(usererr.Usagef("there is no home directory for ktriage.yaml"), "create a file, and name it with --config")
 	}
-	return accept.File(path), func(ctx context.Context) (*report.Report, error) {
+	return acceptFile(path), func(ctx context.Context) (*report.Report, error) {
 		enabled, err := a.Config.Enabled(nil)
 		if err != nil {
 			return nil, err

@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/config/lookup"
-	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -68,7 +67,7 @@ func (a *app) writeChecks(out *form, query string, found []*checks.Check) error 
 	}
 	return out.write(a, doc, func(bool) string {
 		screen := a.screen()
-		explainview.List(screen, a.Name, query, found)
+		drawChecks(screen, a.Name, query, found)
 		return screen.String()
 	})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/config/lookup"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
@@ -68,7 +67,7 @@ func (a *app) explainQuery(query string) error {
 	answer, isMessage := logchecks.Explain(query)
 	switch found := lookup.Search(a.Config.Checks(), query); {
 	case isMessage && !isAlert && !lookup.IsSchedulingFailure(query) && len(strings.Fields(query)) > 2: // fewer are more likely search terms
-		explainview.Page(screen, answer, "")
+		drawPage(screen, answer, "")
 	case len(found) == 0 && isAlert:
 		return usererr.Usagef("no check covers the alert %s: it is not about the control plane", alert.Name)
 	case len(found) == 0:
@@ -76,7 +75,7 @@ func (a *app) explainQuery(query string) error {
 	case isAlert, len(found) == 1 && lookup.IsStrongMatch(found[0], query):
 		a.drawPage(screen, found[0], found[1:])
 	default:
-		explainview.Candidates(screen, a.Name, query, lookup.Candidates(a.Config.Checks(), query))
+		drawCandidates(screen, a.Name, query, lookup.Candidates(a.Config.Checks(), query))
 	}
 	return screen.Print(a.Stdout)
 }
@@ -105,5 +104,5 @@ func (a *app) drawPage(screen *layout.Screen, c *checks.Check, related []*checks
 	for _, r := range related {
 		page += "- " + string(r.ID) + "\n"
 	}
-	explainview.Page(screen, page, "Checks that "+c.Title)
+	drawPage(screen, page, "Checks that "+c.Title)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/report/view/explainview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate"
@@ -50,7 +49,7 @@ func (a *app) help(cmd *cobra.Command) string {
 	prose := cmp.Or(cmd.Long, cmd.Short+".")
 	if isRecipe(cmd) { // its text is wrapped for the reference
 		var page layout.Screen
-		explainview.Markdown(&page, prose)
+		drawMarkdown(&page, prose)
 		prose = page.String()
 	}
 	lead, details, _ := strings.Cut(strings.TrimSpace(prose), "\n\n")

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ktriage/ktriage/internal/run/serve"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -14,7 +13,7 @@ import (
 func (a *app) serve() *cobra.Command {
 	var f sourceFlags
 	var sel selectFlags
-	var opts serve.Options
+	var opts serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve [FILE...]",
 		Short: "Diagnose periodically and serve the latest report over HTTP",
@@ -54,7 +53,7 @@ for ktriage doctor.`,
 				return err
 			}
 			opts.Source, opts.Kube, opts.Checks, opts.Named = f.options(), &f.Kube, chosen, sel.only
-			return serve.Run(cmd.Context(), a.Env, opts)
+			return serve(cmd.Context(), a.Env, opts)
 		},
 	}
 	f.add(cmd.Flags(), true)

@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	"github.com/ktriage/ktriage/remediate/admincert"
 	"github.com/ktriage/ktriage/remediate/kubeletcert"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -27,7 +26,7 @@ func (x *Fixer) renewAdminCertificate(ctx context.Context, renewal *edit.AdminRe
 	}
 	sign := func(ctx context.Context, der []byte) ([]byte, error) {
 		if len(x.hosts) == 0 {
-			return admincert.Sign(kubeadmPKI, der, x.Now())
+			return signAdminCert(kubeadmPKI, der, x.Now())
 		}
 		return askOverSSH(ctx, x.hosts[0], edit.AdminCertificate, "--sign="+base64.StdEncoding.EncodeToString(der))
 	}
@@ -44,7 +43,7 @@ func (x *Fixer) renewAdminCertificate(ctx context.Context, renewal *edit.AdminRe
 	if err != nil {
 		return err
 	}
-	return x.runner("").Perform(ctx, &admincert.Renewal{User: user, Sign: sign})
+	return x.runner("").Perform(ctx, &adminCertRenewal{User: user, Sign: sign})
 }
 
 func currentUser(kube *run.Kubeconfig) (*clientcmdapi.AuthInfo, error) {

@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/report/view/revertview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -90,11 +89,11 @@ func (x *Fixer) findReverts(ctx context.Context, seeksID bool) (revertCache, err
 }
 
 func (x *Fixer) listReverts(all []run.Revert) error {
-	var changes []revertview.Change
+	var changes []listedChange
 	for _, r := range all {
-		changes = append(changes, revertview.Change{Summaries: r.Changes, Source: r.Source, Refusal: r.Unsafe, Command: x.revertCommand(r)})
+		changes = append(changes, listedChange{Summaries: r.Changes, Source: r.Source, Refusal: r.Unsafe, Command: x.revertCommand(r)})
 	}
-	return revertview.List(x.ScreenOf(x.Env), changes).Print(x.Stdout)
+	return drawChanges(x.ScreenOf(x.Env), changes).Print(x.Stdout)
 }
 
 var errNoChange = errors.New("no change has the ID")

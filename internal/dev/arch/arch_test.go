@@ -31,7 +31,7 @@ func orchestrates(path string) bool {
 // local lists the other packages that may touch files or serve HTTP.
 var local = []string{
 	"cmd", "internal/atomicfile", "internal/cli/docgen", "internal/config/settings", "internal/dev", "internal/parse/lazyregexp",
-	"internal/report/publish/exporter", "internal/report/publish/runs", "internal/report/view/tui",
+	"internal/report/publish/exporter", "internal/report/publish/runs",
 }
 
 func under(path string, dirs []string) bool {

@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/ktriage/ktriage/internal/report/view/tui"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/loop"
 )
@@ -86,7 +85,7 @@ func (w *watcher) live(ctx context.Context, tty *os.File, job loop.Job) error {
 	if err := w.startFailure(); err != nil {
 		return err
 	}
-	s, err := tui.Open(tty, w.Getenv("TERM"))
+	s, err := openScreen(tty, w.Getenv("TERM"))
 	if err != nil {
 		return fmt.Errorf("open the terminal: %w", err)
 	}

@@ -1,5 +1,4 @@
-// Package tui shows frames of text on a full-screen terminal and reads its keys.
-package tui
+package top
 
 import (
 	"os"
@@ -11,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
-// A Screen is a terminal in raw mode, showing its alternate screen.
-type Screen struct {
+// A fullScreen is a terminal in raw mode, showing its alternate screen.
+type fullScreen struct {
 	// Events delivers keys, and an *tcell.EventError when the terminal is gone.
 	Events <-chan tcell.Event
 
@@ -20,8 +19,8 @@ type Screen struct {
 	closed chan struct{}
 }
 
-// Open takes over the terminal, whose type is name ($TERM). Close restores it.
-func Open(file *os.File, name string) (*Screen, error) {
+// openScreen takes over the terminal, whose type is name ($TERM). Close restores it.
+func openScreen(file *os.File, name string) (*fullScreen, error) {
 	info, err := tcell.LookupTerminfo(name)
 	if err != nil { // nodes often lack the entry of the terminal at the other end of SSH
 		if info, err = tcell.LookupTerminfo("xterm"); err != nil {
@@ -42,17 +41,17 @@ func Open(file *os.File, name string) (*Screen, error) {
 	}
 	events, closed := make(chan tcell.Event), make(chan struct{})
 	go screen.ChannelEvents(events, closed)
-	return &Screen{events, screen, closed}, nil
+	return &fullScreen{events, screen, closed}, nil
 }
 
 // Close restores the terminal.
-func (s *Screen) Close() {
+func (s *fullScreen) Close() {
 	close(s.closed)
 	s.screen.Fini()
 }
 
 // Show draws the lines, cut at the edges. Only changed cells are sent.
-func (s *Screen) Show(lines []string) {
+func (s *fullScreen) Show(lines []string) {
 	s.screen.Clear()
 	for y, line := range lines {
 		x, style := 0, tcell.StyleDefault

@@ -1,5 +1,4 @@
-// Package serve diagnoses periodically and serves the latest report over HTTP.
-package serve
+package cli
 
 import (
 	"context"
@@ -28,8 +27,8 @@ const (
 	judging = 30 * time.Second
 )
 
-// Options describe one ktriage serve.
-type Options struct {
+// serveOptions describe one ktriage serve.
+type serveOptions struct {
 	Source   run.Options
 	Checks   []*checks.Check
 	Named    []string // on-demand checks to run too
@@ -39,8 +38,8 @@ type Options struct {
 	Kube     *run.Kubeconfig  // for its ConfigMap
 }
 
-// Run serves until ctx ends.
-func Run(ctx context.Context, env *run.Env, opts Options) error {
+// serve serves until ctx ends.
+func serve(ctx context.Context, env *run.Env, opts serveOptions) error {
 	// What is wrong with the command line or the kubeconfig is told at once.
 	o, err := env.Open(ctx, opts.Source)
 	if err != nil {

@@ -1,4 +1,4 @@
-package accept
+package cli
 
 import (
 	"context"
@@ -11,13 +11,13 @@ import (
 	"github.com/ktriage/ktriage/internal/atomicfile"
 )
 
-// A File is the path of a ktriage.yaml. It need not exist.
-type File string
+// An acceptFile is the path of a ktriage.yaml. It need not exist.
+type acceptFile string
 
-func (f File) String() string { return string(f) }
+func (f acceptFile) String() string { return string(f) }
 
 // Edit implements [Store]. It keeps the file's mode, its owner and a symbolic link to it.
-func (f File) Edit(_ context.Context, edit func([]byte) ([]byte, error)) error {
+func (f acceptFile) Edit(_ context.Context, edit func([]byte) ([]byte, error)) error {
 	content, err := os.ReadFile(string(f))
 	isNew := errors.Is(err, fs.ErrNotExist)
 	if err != nil && !isNew {
@@ -29,14 +29,14 @@ func (f File) Edit(_ context.Context, edit func([]byte) ([]byte, error)) error {
 	if isNew {
 		return errors.Join(os.MkdirAll(filepath.Dir(string(f)), 0o755), os.WriteFile(string(f), content, 0o644))
 	}
-	if err := replace(string(f), content); err != nil {
+	if err := replaceFile(string(f), content); err != nil {
 		return fmt.Errorf("write %s: %w", f, err)
 	}
 	return nil
 }
 
-// replace writes a file whole, or leaves it as it was.
-func replace(path string, content []byte) error {
+// replaceFile writes a file whole, or leaves it as it was.
+func replaceFile(path string, content []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return err

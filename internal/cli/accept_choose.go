@@ -1,5 +1,4 @@
-// Package accept records that a problem is known, in ktriage.yaml or in the ConfigMap of scheduled reports.
-package accept
+package cli
 
 import (
 	"context"
@@ -11,17 +10,17 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// A Store holds accepted problems, in the format of ktriage.yaml.
-type Store interface {
+// An acceptStore holds accepted problems, in the format of ktriage.yaml.
+type acceptStore interface {
 	// String names it for the user.
 	fmt.Stringer
 	// Edit replaces its content, unless edit fails. The content is empty if nothing is stored yet.
 	Edit(ctx context.Context, edit func(content []byte) ([]byte, error)) error
 }
 
-// Choose returns the acceptance of the problem that a user has named, without its reason and expiry. The name is the
+// chooseAcceptance returns the acceptance of the problem that a user has named, without its reason and expiry. The name is the
 // problem's ID, or what has it: NAME or NAMESPACE/NAME. A name selects only that part of a problem.
-func Choose(r *report.Report, name string) (report.Problem, report.Acceptance, error) {
+func chooseAcceptance(r *report.Report, name string) (report.Problem, report.Acceptance, error) {
 	isNamed := func(part report.Identity) bool {
 		o := part.Owner
 		return part.ID() == name || (o.Name != "" && (o.Name == name || o.Namespace+"/"+o.Name == name))

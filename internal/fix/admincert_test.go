@@ -1,4 +1,4 @@
-package admincert
+package fix
 
 import (
 	"context"
@@ -43,7 +43,7 @@ func TestRenewal(t *testing.T) {
 			if err := errors.Join(write("ca.crt", ca.Cert), write("ca.key", ca.Key), write("config", before)); err != nil {
 				t.Fatal(err)
 			}
-			r := Renewal{User: userIn(file), Sign: func(_ context.Context, der []byte) ([]byte, error) { return Sign(dir, der, now) }}
+			r := adminCertRenewal{User: userIn(file), Sign: func(_ context.Context, der []byte) ([]byte, error) { return signAdminCert(dir, der, now) }}
 			_, err := r.Preview(t.Context())
 			if err == nil {
 				_, err = r.Do(t.Context())
@@ -70,7 +70,7 @@ func TestRenewal(t *testing.T) {
 }
 
 // renewalOf returns the renewal of a certificate that has expired long ago, and is followed by its CA's.
-func renewalOf(t *testing.T, nodeTime time.Time) (r *Renewal, file string) {
+func renewalOf(t *testing.T, nodeTime time.Time) (r *adminCertRenewal, file string) {
 	dir := t.TempDir()
 	ca := pkitest.NewCA("kubernetes", time.Now().AddDate(-5, 0, 0))
 	client := ca.Issue(pkitest.Leaf{Name: adminUser, Through: time.Now().AddDate(-3, 0, 0)})
@@ -81,7 +81,7 @@ func renewalOf(t *testing.T, nodeTime time.Time) (r *Renewal, file string) {
 		}
 	}
 	file = filepath.Join(dir, "config")
-	return &Renewal{User: userIn(file), Sign: func(_ context.Context, der []byte) ([]byte, error) { return Sign(dir, der, nodeTime) }}, file
+	return &adminCertRenewal{User: userIn(file), Sign: func(_ context.Context, der []byte) ([]byte, error) { return signAdminCert(dir, der, nodeTime) }}, file
 }
 
 func TestARenewalKeepsTheChain(t *testing.T) {

@@ -1,8 +1,4 @@
-// Package admincert renews the client certificate in an operator's copy of kubeadm's admin.conf.
-//
-// A control-plane node signs the same subject and public key again. No private key therefore leaves either machine, and
-// a node of another cluster refuses, because its CA has not signed the old certificate.
-package admincert
+package fix
 
 import (
 	"bytes"
@@ -30,8 +26,11 @@ const (
 	day       = 24 * time.Hour
 )
 
-// Sign returns a DER certificate with a new validity period. dir has kubeadm's ca.crt and ca.key.
-func Sign(dir string, der []byte, now time.Time) ([]byte, error) {
+// signAdminCert returns a DER certificate with a new validity period. dir has kubeadm's ca.crt and ca.key.
+//
+// A control-plane node signs the same subject and public key again. No private key therefore leaves either machine, and
+// a node of another cluster refuses, because its CA has not signed the old certificate.
+func signAdminCert(dir string, der []byte, now time.Time) ([]byte, error) {
 	old, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, err
@@ -57,8 +56,8 @@ func Sign(dir string, der []byte, now time.Time) ([]byte, error) {
 	}, ca.Leaf, old.PublicKey, ca.PrivateKey)
 }
 
-// A Renewal is the [txn.Action] that replaces one user's certificate, and no other byte of its kubeconfig.
-type Renewal struct {
+// An adminCertRenewal is the [txn.Action] that replaces one user's certificate, and no other byte of its kubeconfig.
+type adminCertRenewal struct {
 	User *clientcmdapi.AuthInfo
 	// Sign calls [Sign] on a node.
 	Sign func(ctx context.Context, der []byte) ([]byte, error)
@@ -67,7 +66,7 @@ type Renewal struct {
 }
 
 // Preview implements [txn.Action].
-func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
+func (r *adminCertRenewal) Preview(ctx context.Context) ([]string, error) {
 	file := r.User.LocationOfOrigin
 	old, err := tls.X509KeyPair(r.User.ClientCertificateData, r.User.ClientKeyData)
 	if err != nil {
@@ -106,7 +105,7 @@ func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
 
 // Do implements [txn.Action]. It writes in place, as kubectl does, which keeps the file's owner and links.
 // A copy exists until the write is complete.
-func (r *Renewal) Do(context.Context) (string, error) {
+func (r *adminCertRenewal) Do(context.Context) (string, error) {
 	file := r.User.LocationOfOrigin
 	if present, err := os.ReadFile(file); err != nil || !bytes.Equal(present, r.before) {
 		return "", cmp.Or(err, fmt.Errorf("%s: %w", file, txn.ErrChanged))

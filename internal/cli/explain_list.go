@@ -1,4 +1,4 @@
-package explainview
+package cli
 
 import (
 	"fmt"
@@ -20,21 +20,21 @@ var topics = []struct{ words, purpose, command string }{
 	{"429 throttled throttling overload overloaded", "See which clients cause the load:", "load"},
 }
 
-// List draws checks with the healthy state that each verifies. The query may be empty.
-func List(s *layout.Screen, program, query string, found []*checks.Check) {
+// drawChecks draws checks with the healthy state that each verifies. The query may be empty.
+func drawChecks(s *layout.Screen, program, query string, found []*checks.Check) {
 	conclusion := "To read about one, run: " + program + " explain CHECK"
 	if query != "" {
 		conclusion = fmt.Sprintf("The best match for %q comes first", query)
 	}
 	s.Headline(layout.Strong, checks.Count(len(found), "check"), conclusion)
-	table(s, found)
+	drawCheckTable(s, found)
 }
 
-// Candidates draws the best of the checks that a query may mean, and what to run next.
-func Candidates(s *layout.Screen, program, query string, found []*checks.Check) {
+// drawCandidates draws the best of the checks that a query may mean, and what to run next.
+func drawCandidates(s *layout.Screen, program, query string, found []*checks.Check) {
 	shown := found[:min(len(found), maxCandidates)]
 	s.Headline(layout.Unknown, "NO EXACT MATCH", fmt.Sprintf("These checks are the closest to %q", query))
-	table(s, shown)
+	drawCheckTable(s, shown)
 	purpose, command := "See which of them apply to your cluster:", "doctor"
 	words := strings.FieldsFunc(strings.ToLower(query), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	for _, topic := range slices.Backward(topics) {
@@ -50,7 +50,7 @@ func Candidates(s *layout.Screen, program, query string, found []*checks.Check) 
 	}
 }
 
-func table(s *layout.Screen, found []*checks.Check) {
+func drawCheckTable(s *layout.Screen, found []*checks.Check) {
 	t := layout.Table{Title: "Check", Headings: []string{"passes when"}, Prose: true}
 	for _, c := range found {
 		t.Add(string(c.ID), c.Title)

@@ -1,5 +1,4 @@
-// Package acceptview shows the problems that ktriage accept can accept, and what it has done.
-package acceptview
+package cli
 
 import (
 	"github.com/ktriage/ktriage/checks"
@@ -8,8 +7,8 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// List draws the problems with their IDs, and the acceptances.
-func List(s *layout.Screen, r *report.Report) string {
+// acceptanceList draws the problems with their IDs, and the acceptances.
+func acceptanceList(s *layout.Screen, r *report.Report) string {
 	conclusion := "No problem was found that could be accepted"
 	if len(r.Problems) > 0 {
 		conclusion = checks.Count(len(r.Problems), "problem") + " can be accepted"
@@ -30,8 +29,8 @@ func List(s *layout.Screen, r *report.Report) string {
 	return s.String()
 }
 
-// Accepted confirms an acceptance.
-func Accepted(s *layout.Screen, p report.Problem, a report.Acceptance) string {
+// acceptedText confirms an acceptance.
+func acceptedText(s *layout.Screen, p report.Problem, a report.Acceptance) string {
 	s.Headline(layout.Strong, "ACCEPTED", layout.Capitalize(p.Headline()))
 	s.Gap()
 	s.Row("Covers", layout.Sentence("this cause on "+a.Subject()+", with its symptoms, "+a.Ends()))

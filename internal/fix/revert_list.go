@@ -1,13 +1,12 @@
-// Package revertview shows the changes that ktriage fix revert can take back.
-package revertview
+package fix
 
 import (
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// A Change is one entry of the list.
-type Change struct {
+// A listedChange is one entry of the list.
+type listedChange struct {
 	Summaries []string // one for each setting
 	// Source is where the good state comes from.
 	Source string
@@ -15,8 +14,8 @@ type Change struct {
 	Refusal, Command string
 }
 
-// List draws the changes.
-func List(s *layout.Screen, all []Change) *layout.Screen {
+// drawChanges draws the changes.
+func drawChanges(s *layout.Screen, all []listedChange) *layout.Screen {
 	possible := 0
 	for _, c := range all {
 		if c.Refusal == "" {

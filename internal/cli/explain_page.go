@@ -1,5 +1,4 @@
-// Package explainview draws the pages and the lists of checks.
-package explainview
+package cli
 
 import (
 	"slices"
@@ -14,8 +13,8 @@ var (
 	listMarker   = lazyregexp.New(`^(?:- |\d+\. )`)
 )
 
-// Page draws a check's Markdown page, with what to do first. Without a conclusion, the page's first paragraph is the headline.
-func Page(s *layout.Screen, page, conclusion string) {
+// drawPage draws a check's Markdown page, with what to do first. Without a conclusion, the page's first paragraph is the headline.
+func drawPage(s *layout.Screen, page, conclusion string) {
 	const heading = "\n## "
 	sections := strings.Split(strings.Replace(page, heading+"Facts\n", heading+"Data that it reads (ktriage facts shows it)\n", 1), heading)
 	id, lead, _ := strings.Cut(strings.TrimPrefix(sections[0], "# "), "\n")
@@ -29,12 +28,12 @@ func Page(s *layout.Screen, page, conclusion string) {
 		action := sections[i]
 		sections = slices.Insert(slices.Delete(sections, i, i+1), 1, action)
 	}
-	Markdown(s, strings.Join(sections, heading))
+	drawMarkdown(s, strings.Join(sections, heading))
 }
 
-// Markdown wraps paragraphs and lists, and indents them below their headings. Code and tables keep their lines, so
+// drawMarkdown wraps paragraphs and lists, and indents them below their headings. Code and tables keep their lines, so
 // that commands can be copied.
-func Markdown(s *layout.Screen, markdown string) {
+func drawMarkdown(s *layout.Screen, markdown string) {
 	var words []string
 	indent, marker, fenced := "", "", false
 	flush := func() {

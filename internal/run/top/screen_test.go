@@ -1,4 +1,4 @@
-package tui
+package top
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func TestShow(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer sim.Fini()
-	s := &Screen{screen: sim}
+	s := &fullScreen{screen: sim}
 	s.Show([]string{"an earlier frame"})
 	s.Show([]string{"界界\x1b[1;31mx\x1b[0my"})
 	for _, tt := range []struct {
