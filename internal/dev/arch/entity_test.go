@@ -16,7 +16,7 @@ import (
 )
 
 // mayParseNames lists the model and the renderers.
-var mayParseNames = []string{"internal/kube", "internal/model", "internal/edit", "internal/report/render", "internal/report/view"}
+var mayParseNames = []string{"internal/kube", "internal/model", "internal/analysis/entity", "internal/edit", "internal/report/render", "internal/report/view"}
 
 var parses = regexp.MustCompile(`^(strings\.(Cut|Split|Trim|Has|Index|LastIndex|Contains|Count|Fields|Replace)|(file)?path\.(Base|Dir|Split))`)
 
