@@ -57,11 +57,12 @@ func named(s string, from, to int) span {
 	if isPlaceholder(v) || isPath(v) || isFileName(v) {
 		return span{}
 	}
-	mayHaveSpaces := c == password || (c == token && !looksGenerated(v))
-	if mayHaveSpaces && !quoted && (how == colon || how == assigned) {
-		whole = phraseEnd(s, end, isBlank(byteAt(s, at-1)) && startsLine(s, from))
+	key := keyStart(s, from, to)
+	isFirst := (how == colon || how == assigned) && isBlank(byteAt(s, at-1)) && startsLine(s, key)
+	if !quoted && (how == colon || how == assigned) && mayHaveSpaces(c, v, isFirst) {
+		whole = phraseEnd(s, end, isFirst)
 	}
-	isError := how == colon && !quoted && continuesError(s, from, start, end, whole)
+	isError := how == colon && !quoted && (continuesError(s, key, start, end, whole) || whole > end && namesObject(s, from, to))
 	if isNotValue(strings.TrimRight(v, ".:")) && (whole == end || isError) {
 		return span{}
 	}
@@ -73,16 +74,19 @@ func named(s string, from, to int) span {
 		after += quoteLength(s, end)
 	}
 	x := setting{key: name, value: v, how: how, quoted: quoted, last: endsLine(s, after)}
-	isQuotedName := how == colon && at == to+1 && from > 0 && quoteLength(s, from-1) > 0 // the role "token:reader"
-	x.alone = x.last && startsLine(s, from) && !isQuotedName
-	x.words, x.fillsLine = whole > end, startsLine(s, from) && endsLine(s, whole)
+	mayBeOneName := how == colon && at == to+1 && !quoted && isObjectName(name) && isObjectName(v)
+	isQuotedName := mayBeOneName && from > 0 && quoteLength(s, from-1) > 0 && quoteLength(s, end) > 0 // the role "token:reader"
+	isAddress := mayBeOneName && whole == end && x.keyMayBeObject() && isPortOrVersion(v)             // vault-token:8200
+	x.alone = x.last && startsLine(s, key) && !isQuotedName
+	x.words, x.fillsLine = whole > end, startsLine(s, key) && endsLine(s, whole)
+	x.prefixed = byteAt(s, from-1) == '/'
 	x.sentence = x.words && isSentence(s, start, whole)
-	x.isError = isError || (isQuotedName && c == token)
+	x.isError = isError || ((isQuotedName || isAddress) && c != password)
 	x.spaced = how == assigned && isBlank(s[to]) && byteAt(s, skip(s, to, isBlank)) == '='
 	x.column = how == prose && at > to+1 && s[to] != '=' && !strings.HasSuffix(s[:at], " is ")
 	isErrorChain := how <= colon && len(v) < 16 && byteAt(s, end) == ':' && !(x.keyIsIdentifier() && x.isGenerated(8)) &&
 		(c != password || how == prose || isError)
-	endsPath := how == prose && byteAt(s, from-1) == '/'
+	endsPath := how == prose && x.prefixed
 	if c == account && !endsPath {
 		if offset := x.passwordOffset(lineBefore(s, from, 32)); offset > 0 {
 			return span{start + offset, end, Password}
@@ -124,7 +128,51 @@ func named(s string, from, to int) span {
 	if !secret {
 		return span{}
 	}
+	if quoted && c != cookie && (s[at-1] == '[' || s[at-1] == '{') {
+		whole = listEnd(s, s[at:start], end)
+	}
 	return span{start, max(end, whole), kind}
+}
+
+// listEnd returns the end of the last value on a list's line, given the quote and the end of its first.
+func listEnd(s, quote string, end int) int {
+	for strings.HasPrefix(s[end:], quote+",") {
+		next := skip(s, end+len(quote+","), isBlank)
+		_, to, _ := valueAt(s, next, true)
+		if !strings.HasPrefix(s[next:], quote) || !strings.HasPrefix(s[to:], quote) {
+			break
+		}
+		end = to
+	}
+	return end
+}
+
+// keyQuoteLength returns the length of the quote that closes the key s[from:to], or 0. It may be a backtick.
+func keyQuoteLength(s string, from, to int) int {
+	if byteAt(s, from-1) == '`' && byteAt(s, to) == '`' {
+		return 1
+	}
+	return quoteLength(s, to)
+}
+
+// keyStart returns where the key s[from:to] starts, including its opening quote.
+func keyStart(s string, from, to int) int {
+	quote := s[to : to+keyQuoteLength(s, from, to)]
+	if strings.HasSuffix(s[:from], quote) {
+		return from - len(quote)
+	}
+	return from
+}
+
+// mayHaveSpaces reports whether an unquoted value may go on after its first word.
+func mayHaveSpaces(c class, first string, keyStartsLine bool) bool {
+	switch c {
+	case token:
+		return keyStartsLine || !looksGenerated(first)
+	case secretOrName:
+		return !isHyphenatedName(first) && (keyStartsLine || !looksGenerated(first))
+	}
+	return c == password
 }
 
 // isSecondWordOfKey recognises the end of "API key:" and "client secret =".
@@ -132,7 +180,7 @@ func isSecondWordOfKey(s string, from, to int) bool {
 	if byteAt(s, from-1) != ' ' || !isListed([]string{"key", "secret"}, s[from:to]) {
 		return false
 	}
-	if next := byteAt(s, skip(s, to, isBlank)); next != ':' && next != '=' {
+	if next := byteAt(s, skip(s, to+quoteLength(s, to), isBlank)); next != ':' && next != '=' {
 		return false
 	}
 	before := lineBefore(s, from-1, 16)
@@ -172,7 +220,7 @@ func bind(s string, from, to int) (binding, int) {
 	if strings.HasPrefix(s[i:], "\x1b[0m") { // logrus colours its keys
 		i += len("\x1b[0m")
 	}
-	quote := quoteLength(s, i)
+	quote := keyQuoteLength(s, from, i)
 	if quote > 0 && strings.HasPrefix(s[i+quote:], "] =") { // config['password'] = X
 		i++
 	}
@@ -182,26 +230,23 @@ func bind(s string, from, to int) (binding, int) {
 		return assigned, skip(s, at+2, isBlank)
 	case c == '=' && byteAt(s, at+1) == '\\' && strings.HasSuffix(s[:afterBackslashes(s, at+1)], "u003e"): // the same in JSON
 		return assigned, skip(s, afterBackslashes(s, at+1), isBlank)
+	case c == '-' && arrowEnd(s, at) > 0:
+		return colon, skip(s, arrowEnd(s, at), isBlank)
 	case c == '=' && byteAt(s, at+1) == '=':
 		return unbound, 0
 	case c == '=' && at > i:
 		return assigned, afterTripleQuote(s, skipBlanks(s, at+1))
-	case c == ':' && at > i && byteAt(s, at+1) == '=' && quote == 0:
+	case c == ':' && at > i+quote && byteAt(s, at+1) == '=':
 		return assigned, skipBlanks(s, at+2)
 	case c == '=' && isBlank(byteAt(s, at+1)) && !isFlag: // or an empty value, and the next field
 		return prose, at + 2
 	case c == '=':
 		return assigned, at + 1
-	case c == ':' && quote > 0:
-		if at = afterListOpening(s, skip(s, at+1, isBlank)); quoteLength(s, at) > 0 {
-			return assigned, at
-		}
-		// YAML may quote only the key. Elsewhere a literal of JSON follows, or the next link of `secret "a-token": error`.
-		isKey := from >= quote && (startsLine(s, from-quote) || byteAt(s, from-quote-1) == '{')
-		if isKey && isLetter(byteAt(s, at)) && !isListed([]string{"true", "false", "null"}, wordAt(s, at)) {
-			return colon, at
-		}
-	case c == ':' && (at == i || !isFlag) && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
+	case c == ':' && quote > 0 && quoteLength(s, afterColon(s, at)) > 0:
+		return assigned, afterColon(s, at)
+	case c == ':' && quote > 0 && s[i+quote-1] == '"' && continuesJSON(s, afterColon(s, at)): // a bare stand-in would break the syntax
+		return unbound, 0
+	case c == ':' && (at == i+quote || !isFlag) && byteAt(s, from-1) != '/' && (byteAt(s, from-1) != ':' || isBlank(byteAt(s, at+1))):
 		at = skipBlanks(s, at+1)
 		if block := blockScalar(s, at); block > 0 {
 			return assigned, block
@@ -237,6 +282,19 @@ func bind(s string, from, to int) (binding, int) {
 	}
 	return unbound, 0
 }
+
+// arrowEnd returns the end of "->" at i, escaped or not, if a blank follows it. Otherwise it returns 0.
+func arrowEnd(s string, i int) int {
+	if i+1 < len(s) {
+		if c, end := unescape(s, i+1); c == '>' && isBlank(byteAt(s, end)) {
+			return end
+		}
+	}
+	return 0
+}
+
+// afterColon returns where the value starts that follows the colon at i, or the first value of a list.
+func afterColon(s string, i int) int { return afterListOpening(s, skipBlanks(s, i+1)) }
 
 // skipBlanks skips spaces and tabs, escaped or not.
 func skipBlanks(s string, i int) int {

@@ -3,6 +3,7 @@ package redact
 import (
 	"slices"
 	"strings"
+	"unicode"
 )
 
 var (
@@ -20,6 +21,11 @@ var (
 	// wrappingVerbs precede a secret's name in an error that wraps another, as in "failed to read the password: ...".
 	wrappingVerbs = strings.Fields(`change check creat decod decrypt encrypt fetch find generat get hash load look obtain pars read
 		refresh renew request reset resolv retriev rotat sav set stor sync updat validat verif writ`)
+	// quotingWords introduce a setting with its value, even after such a verb: "cannot parse the line password: X".
+	quotingWords = strings.Fields("with using line entry setting field option parameter argument")
+	// objectKinds precede the name of an object in Kubernetes' errors.
+	objectKinds = strings.Fields(`secret secrets configmap configmaps serviceaccount serviceaccounts volume pod pods container
+		deployment job service namespace node`)
 )
 
 func isListed(list []string, word string) bool {
@@ -50,8 +56,15 @@ func startsField(s string, i int) bool {
 	return byteAt(s, skip(s, end, isBlank)) == '=' || (byteAt(s, end) == ':' && (!breaks(s, end+1) || quoteLength(s, end+1) > 0))
 }
 
+// startsPosition reports whether the text at i continues like "in line 3".
+func startsPosition(s string, i int) bool {
+	word := wordAt(s, i)
+	rest, isLine := strings.CutPrefix(s[i+len(word):], " line ")
+	return isLine && isDigit(byteAt(rest, 0)) && (word == "in" || word == "at" || word == "on")
+}
+
 // phraseEnd returns the end of an unquoted value of several words, given the end of its first. The value ends with
-// its line or quotation, and before the next field, a flag, a bracket, a comment or a report of a failure.
+// its line or quotation, and before the next field, a flag, a bracket, a comment, a line number or a report of a failure.
 // A comma, a semicolon or a dash ends it too, unless the key starts the line.
 func phraseEnd(s string, end int, keyStartsLine bool) int {
 	for {
@@ -69,7 +82,7 @@ func phraseEnd(s string, end int, keyStartsLine bool) int {
 		from := skip(s, gap, func(c byte) bool { return c == ' ' })
 		to := bareEnd(s, from)
 		if from == gap || from == to || strings.IndexByte(`-/\(<>|&#`, s[from]) >= 0 || startsField(s, from) || startsFailure(s, from) ||
-			(gap > end && byteAt(s, to) == ':') {
+			startsPosition(s, from) || (gap > end && byteAt(s, to) == ':') {
 			return end
 		}
 		end = to
@@ -84,6 +97,8 @@ func continuesError(s string, key, from, to, end int) bool {
 	switch {
 	case startsFailure(s, from):
 		return true
+	case isHTTPError(s, from, to):
+		return true
 	case end == to && next > end && quoteLength(s, next) > 0 && isName(byteAt(s, next+quoteLength(s, next))): // secret "db" not found
 		return true
 	case end == to && !isCutByFailure && byteAt(s, to) != ':' && byteAt(s, next) != '/': // a single word
@@ -93,7 +108,31 @@ func continuesError(s string, key, from, to, end int) bool {
 	}
 	goesOn := strings.IndexByte(":/\"'\\", byteAt(s, next)) >= 0 && !endsLine(s, end) // with a cause, a path or a name
 	hasSubject := isListed(errorSubjects, first) && (goesOn || isSentence(s, from, end) || isListed(errorOpeners, first))
-	return hasSubject || isNotValue(first) || isListed(adviceVerbs, first) || wrapsError(lineBefore(s, key, 48))
+	readsAsError := goesOn || isSentence(s, from, end) || hasParticiple(s[from:end])
+	return hasSubject || isNotValue(first) || isListed(adviceVerbs, first) || (readsAsError && wrapsError(lineBefore(s, key, 48)))
+}
+
+// isHTTPError reports whether the word s[from:to] starts a status such as "503 Service Unavailable".
+func isHTTPError(s string, from, to int) bool {
+	code := s[from:to]
+	isCode := len(code) == len("503") && all(code, isDigit) && (code[0] == '4' || code[0] == '5')
+	return isCode && byteAt(s, to) == ' ' && isUpper(byteAt(s, to+1))
+}
+
+// hasParticiple recognises a report without a verb, such as "rate limited".
+func hasParticiple(phrase string) bool {
+	return strings.HasSuffix(phrase, "ed") || strings.Contains(phrase, "ed ")
+}
+
+// namesObject reports whether s[from:to] is an object's name after its kind, as in `secret "db-password": watch closed`.
+func namesObject(s string, from, to int) bool {
+	name, key := s[from:to], keyStart(s, from, to)
+	if !isHyphenatedName(name) && !(key < from && isObjectName(name)) {
+		return false
+	}
+	before, isSeparate := strings.CutSuffix(lineBefore(s, key, 32), " ")
+	kind := before[len(strings.TrimRightFunc(before, unicode.IsLetter)):]
+	return isSeparate && isListed(objectKinds, kind)
 }
 
 // isSentence reports whether the phrase s[from:to] has a word such as "is" or "the", or goes on to report a failure.
@@ -108,7 +147,7 @@ func wrapsError(before string) bool {
 	const reach = 4
 	words := strings.Fields(before[strings.LastIndexAny(before, `:;,"'=[({`)+1:])
 	for _, word := range slices.Backward(words[max(0, len(words)-reach):]) {
-		if word == "with" || word == "using" { // "get a session with password: X"
+		if isListed(quotingWords, word) {
 			return false
 		}
 		if slices.ContainsFunc(wrappingVerbs, func(stem string) bool { return hasPrefixFold(word, stem) && len(word) <= len(stem)+len("ying") }) {

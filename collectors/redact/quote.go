@@ -34,7 +34,8 @@ func maskUnnamed(s string, standIn standInFunc) string {
 	return substitute(s, append(secretData(s), randomStrings(s)...), standIn)
 }
 
-// maskQuoted also leaves out the arguments of unknown programs.
+// maskQuoted also leaves out the arguments of unknown programs, and masks the secrets that are numbers of JSON.
 func maskQuoted(s string, standIn standInFunc) string {
+	s = maskJSONNumbers(s, standIn)
 	return maskUnnamed(substitute(s, unknownArguments(s), standIn), standIn)
 }

@@ -20,11 +20,11 @@
 // # Keys
 //
 // The words at the end of a key decide whether its value is a secret. Case and separators do not matter, so bindPW and
-// bind_pw are the same key. An ending such as _b64, Value or 2 is skipped.
+// bind_pw are the same key. Nor do quotes around the key. An ending such as _b64, Value or 2 is skipped.
 //
 //   - password, passphrase, pass, pwd, pw, psk and token mask the value.
 //   - key and secret mask it after a word such as api, access, client or shared.
-//   - Any other secret masks it, unless it reads as the name of a Secret.
+//   - Any other secret masks it, unless it could be the name of a Secret.
 //   - auth, credentials and creds mask the password of USER:PASSWORD, or a generated value.
 //
 // So secretName and password_file mask nothing. Paths and references such as $PASSWORD stay. So does a sentence, as in

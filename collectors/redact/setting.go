@@ -18,6 +18,7 @@ type setting struct {
 	words      bool // more words of the value follow
 	fillsLine  bool // the key and all those words do
 	sentence   bool // those words read as a sentence
+	prefixed   bool // a slash precedes the key, as in the extended resource example.com/token
 	isError    bool // what follows the colon reads as an error, or as the rest of a name
 }
 
@@ -71,22 +72,28 @@ func (x setting) holdsPassword() bool {
 		if strings.EqualFold(x.key, "pass") { // also the result of a test
 			return isField && len(x.value) >= 4
 		}
-		isValue := !x.isError && !x.isMessageAboutObject() && (!isCount(x.value) || x.alone)
+		isValue := !x.isError && !x.isMessageAboutObject() && (!isPunctuation(x.value) || x.alone)
 		return isValue || x.isGenerated(6)
 	}
-	return !isCount(x.value) || x.words || x.isFlag()
+	isTestResult := strings.EqualFold(x.key, "pass") && isCount(x.value)
+	return !(isTestResult || isPunctuation(x.value)) || x.words || x.isFlag()
+}
+
+// isNumericToken tells api_key: 123 from the number of a signal, and from a quantity in an object's JSON.
+func (x setting) isNumericToken() bool {
+	return all(x.value, isDigit) && x.key != "sig" && !x.prefixed && (!x.quoted || x.keyIsIdentifier())
 }
 
 func (x setting) holdsToken() bool {
 	v := x.value
-	isValue := len(v) >= 4 && !isSetting(v)
+	isValue := (len(v) >= 4 && !isSetting(v)) || x.isNumericToken()
 	switch x.how {
 	case prose:
 		return (x.isDirective() && (x.alone || !isHyphenatedName(v))) ||
 			(strings.EqualFold(x.key, "token") && !x.column && x.isGenerated(16) && !isObjectName(v) && all(v, isBase64URL))
 	case colon:
 		isField := (x.alone && !isLocation(v)) || (x.quoted && (x.keyIsIdentifier() || all(x.key, isVariable)))
-		isPlainText := !x.isError && !isLocation(v) && (x.fillsLine || (!x.sentence && all(v, isLower) && (isCompound(x.key) || !x.words)))
+		isPlainText := !x.isError && !isLocation(v) && (x.fillsLine || !x.sentence) && !isNamespacedName(v)
 		return (isField && isValue) || (isPlainText && (isValue || x.words)) || (x.isGenerated(8) && (len(v) >= 16 || x.keyIsIdentifier() || !strings.ContainsAny(v, "-./")))
 	}
 	return isValue || x.words || x.isFlag()
@@ -100,10 +107,13 @@ func (x setting) cannotNameSecret() bool {
 
 // holdsSecretItself decides for a key such as webhook_secret. Kubernetes refers to a Secret in
 // flags, in camel case and with the bare word. It does not use underscores or the syntax of INI.
+// Whatever the key, a value that no Secret could have as its name is the secret.
 func (x setting) holdsSecretItself() bool {
 	isForeign := x.spaced || strings.Contains(x.key, "_")
 	isUnlikeName := isCompound(x.key) && x.how >= colon && x.isGenerated(8) && !x.isFlag()
-	return x.cannotNameSecret() || ((isForeign || isUnlikeName) && !isHyphenatedName(x.value) && x.holdsToken())
+	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
+	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (x.words || isLongNumber || !isObjectName(x.value))
+	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !isHyphenatedName(x.value) && x.holdsToken())
 }
 
 // passwordOffset returns where the password starts in a value USER:PASSWORD, or 0. before is the text before the key.
@@ -129,8 +139,19 @@ var notUsers = strings.Fields("system kubeadm oidc arn urn sha256 env file secre
 // isHyphenatedName reports whether s is an object's name of several parts.
 func isHyphenatedName(s string) bool { return isObjectName(s) && strings.ContainsAny(s, "-./") }
 
-// isCount recognises a small number, as in pass=3, and stray punctuation.
-func isCount(v string) bool { return len(v) < 4 && !some(v, isLetter) }
+// isNamespacedName reports whether s is NAMESPACE/NAME.
+func isNamespacedName(s string) bool { return isObjectName(s) && strings.Contains(s, "/") }
+
+// isCount recognises a small number, as in pass=3.
+func isCount(v string) bool { return len(v) < 4 && all(v, isDigit) }
+
+// isPunctuation recognises a few stray signs.
+func isPunctuation(v string) bool { return len(v) < 4 && !some(v, isAlnum) }
+
+// isPortOrVersion recognises what follows the colon after the name of a host or an image.
+func isPortOrVersion(v string) bool {
+	return isMeasurement(v) && (len(v) <= len("65535") || !all(v, isDigit))
+}
 
 // isMeasurement recognises the value of a metric, a duration and a version.
 func isMeasurement(v string) bool {

@@ -129,7 +129,7 @@ role 111122223333:AROAQ7ZXK2VB9WTJ4HN8R is not mapped`)
 
 func TestBrokenConfigurationKeepsItsEnvelope(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
-	parts := strings.Split(`bindPW~api_key~stats auth~secret~lantern77~ops:~,ops,7,~system:~token file~ ~ ~=~ = ~:~: ~|~>~"~'~\~]~,~</entry>~é`+"~\t~\n", "~")
+	parts := strings.Split(`bindPW~api_key~stats auth~secret~lantern77~ops:~,ops,7,~system:~token file~ ~ ~=~ = ~:~: ~|~>~"~'~\~]~,~</entry>~é~password: [~token":~[~123~ -> `+"~\t~\n~`", "~")
 	for range 20000 {
 		var texts [3]string
 		for i := range 3 + r.IntN(15) {
