@@ -132,7 +132,7 @@ func (j *job) finish(s *Snapshot) any {
 			value = reflect.Zero(j.valueType).Interface()
 		}
 		answers[i] = Answer[any]{Target: p.target, Value: value, Gap: gap, FailedSample: p.failedSample()}
-		reads[i] = p.reads()
+		reads[i] = p.reads(gap)
 	}
 	return collected{j.valueType, answers, reads}
 }

@@ -25,8 +25,7 @@ func ReadOf(r Request, gap *Gap) Read {
 	if gap != nil && gap.Reason == Absent && r.Verb != Scrape {
 		gap = nil
 	}
-	// A restart may remove the container before it, and the kubelet then answers 400. The present container's log decides.
-	if gap != nil && gap.Reason == ServerError && strings.Contains(r.URL, "previous=true") {
+	if gap != nil && r.IsGone != nil && r.IsGone(gap) {
 		gap = nil
 	}
 	return Read{SourceName(string(r.Verb) + " " + url), gap}
@@ -34,11 +33,15 @@ func ReadOf(r Request, gap *Gap) Read {
 
 var partialList = Gapf(NotAsked, "the files have only a part of the list")
 
-func (p *task) reads() (all []Read) {
+// reads takes the gap of the task's answer, which may be nil.
+func (p *task) reads(ofAnswer *Gap) (all []Read) {
 	for i, a := range p.answers {
 		gap := a.Gap
 		if gap == nil && a.Partial {
 			gap = partialList
+		}
+		if gap == nil && a.Status >= 500 { // it is data only if the fact could read it, as from a health endpoint
+			gap = ofAnswer
 		}
 		all = append(all, ReadOf(p.requests[i], gap))
 	}

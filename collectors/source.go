@@ -59,6 +59,10 @@ type Request struct {
 	// PodIP lets a run inside the cluster Greet a pod that it may not port-forward to. It is not part of the Key.
 	PodIP string `json:"-"`
 
+	// IsGone, unless it is nil, recognises the errors besides 404 with which the source answers that the data no longer exists.
+	// It is not part of the Key.
+	IsGone func(*Gap) bool `json:"-"`
+
 	// Page is the token of a list's page, After how long after its First
 	// request a Last one is made, Urgency how much cannot be asked before
 	// the answer is there (facts, and the Last to a First), and Value how much

@@ -54,7 +54,7 @@ var Ended = &collectors.Fact[Tail]{
 		return out, nil
 	},
 	Ask: func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {
-		return []collectors.Request{{Verb: collectors.Get, URL: t.Addr}}
+		return []collectors.Request{logs.Request(t.Addr)}
 	},
 	Read: func(rs []collectors.Answered) (Tail, error) {
 		a := rs[0]

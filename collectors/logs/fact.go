@@ -54,13 +54,13 @@ var Seen = &collectors.Fact[Tally]{
 		}
 		instances, _ := cluster.Instances.One(s) // ofPods has their gap
 		for _, a := range as {
-			switch pod, role, previous := logOf(a.Target.Addr); {
+			switch pod, role, _ := logOf(a.Target.Addr); {
 			case a.Gap == nil:
 				if i := slices.IndexFunc(instances, func(i cluster.Instance) bool { return i.Pod == pod }); i >= 0 {
 					a.Value.Of, a.Value.Node = instances[i].ProcessName(), a.Target.Node
 				}
 				t.Logs = append(t.Logs, a.Value)
-			case !previous: // those of before are gone when the node says so
+			case !isGone(a.Target.Addr, a.Gap):
 				t.Missed = append(t.Missed, Missed{a.Target.Name, cluster.Role(role), a.Gap})
 			}
 		}

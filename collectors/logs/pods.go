@@ -83,7 +83,7 @@ var ofPods = &collectors.Fact[Log]{
 		return out, nil
 	},
 	Ask: func(_ *collectors.Snapshot, t collectors.Target) []collectors.Request {
-		return []collectors.Request{{Verb: collectors.Get, URL: t.Addr}}
+		return []collectors.Request{Request(t.Addr)}
 	},
 	Read: func(rs []collectors.Answered) (Log, error) {
 		a := rs[0]

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"bytes"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +13,18 @@ import (
 
 // kubeletErrors begin what a kubelet sends instead of a log (kuberuntime_container.go, and logs.go of k8s.io/cri-client).
 var kubeletErrors = []string{"unable to retrieve container logs for ", "failed to try resolving symlinks in path ", "failed to open log file "}
+
+// Request returns the request for the URL of a pod's log.
+func Request(url string) collectors.Request {
+	return collectors.Request{Verb: collectors.Get, URL: url, IsGone: func(gap *collectors.Gap) bool { return isGone(url, gap) }}
+}
+
+// isGone reports whether a gap says that the log of a previous container no longer exists. A restart can remove that container.
+// The kubelet then answers 400, or 200 with an error if it still lists the container. Any other failure leaves the log unread.
+func isGone(url string, gap *collectors.Gap) bool {
+	_, _, isPrevious := logOf(url)
+	return isPrevious && slices.Contains([]int{http.StatusOK, http.StatusBadRequest, http.StatusNotFound}, gap.HTTPStatus)
+}
 
 // NotServed says why the reply to a request for a pod's log is not that log, or returns nil.
 // A kubelet sends status 200 before it opens the file, so its error can be the body.
@@ -25,7 +38,9 @@ func NotServed(a collectors.Answered) error {
 	_, err := time.Parse(time.RFC3339Nano, stamp)
 	unstamped := line != "" && err != nil && strings.Contains(a.From, "timestamps=true")
 	if unstamped || slices.ContainsFunc(kubeletErrors, func(s string) bool { return strings.HasPrefix(line, s) }) {
-		return collectors.Gapf(collectors.ServerError, "the kubelet could not read the log: %s", collectors.Quotation(redact.Quote(line)))
+		gap := collectors.Gapf(collectors.ServerError, "the kubelet could not read the log: %s", collectors.Quotation(redact.Quote(line)))
+		gap.HTTPStatus = http.StatusOK
+		return gap
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func logFact(lead Lead, pods *collectors.Fact[Examination]) *collectors.Fact[[]s
 				query.Set("previous", "true")
 			}
 			path := "/api/v1/namespaces/" + url.PathEscape(p.Namespace) + "/pods/" + url.PathEscape(p.Name) + "/log?"
-			return []collectors.Request{{Verb: collectors.Get, URL: "kube:" + path + query.Encode()}}
+			return []collectors.Request{logs.Request("kube:" + path + query.Encode())}
 		},
 		Read: func(rs []collectors.Answered) ([]stamped, error) {
 			if err := logs.NotServed(rs[0]); err != nil {
