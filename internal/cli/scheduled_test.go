@@ -241,7 +241,7 @@ func TestAReportIsDeliveredWhetherOrNotItsCaptureCanBeWritten(t *testing.T) {
 func TestTheEndOfALockOutIsAnnouncedWithOnlyAConfigMap(t *testing.T) {
 	t.Parallel()
 	api := newThrottlingAPI(t)
-	for i, want := range []deliver.Access{"", "", deliver.AccessLost, deliver.AccessRestored, ""} {
+	for i, want := range []deliver.Access{"", "", deliver.AccessLost, deliver.AccessResumed, ""} {
 		api.locked(func() { api.locksOut, api.messages = want == deliver.AccessLost, nil })
 		var errs strings.Builder
 		execute(t.Context(), Invocation{

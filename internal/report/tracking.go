@@ -24,6 +24,8 @@ type Cadence struct {
 	Runs []time.Time `json:"runs,omitempty"`
 	// Pauses are the unusually long times between two runs, for a week.
 	Pauses []Period `json:"pauses,omitempty"`
+	// Untold is the last unscheduled pause, until the webhook has been told of it.
+	Untold *Period `json:"untold,omitempty"`
 }
 
 // A Receiver is a destination of announcements.

@@ -14,7 +14,8 @@ const (
 )
 
 // TrackMissedRuns follows [Track] in a series that is stored only in the cluster. A run that is locked out tells the webhook,
-// but cannot record that. So if runs are missing before r, the webhook is owed the news that the cluster can be checked again.
+// but cannot record that. A later run cannot tell such runs from runs that never started.
+// So if runs are missing before r, the webhook is owed only what is known: the time in which no report was stored.
 func TrackMissedRuns(r *report.Report) {
 	t := r.Tracking
 	if r.Sources.NoAccess != nil {
@@ -29,13 +30,13 @@ func TrackMissedRuns(r *report.Report) {
 			days := pause.From.Sub(earlier.From).Round(day)
 			return days > 0 && max(pause.From.Sub(earlier.From.Add(days)).Abs(), pause.To.Sub(earlier.To.Add(days)).Abs()) < usual/2
 		})
-		if !isScheduled && !slices.Contains(t.ToldBlind, report.ToWebhook) {
-			t.ToldBlind = append(t.ToldBlind, report.ToWebhook)
+		if !isScheduled {
+			t.Cadence.Untold = &pause
 		}
 		pauses = append(pauses, pause)
 	}
 	runs = append(slices.Clone(runs), r.StartedAt)
-	t.Cadence = report.Cadence{Runs: runs[max(0, len(runs)-keptRuns):], Pauses: pauses}
+	t.Cadence.Runs, t.Cadence.Pauses = runs[max(0, len(runs)-keptRuns):], pauses
 }
 
 // usualInterval returns the median time between runs, or zero before the second run.

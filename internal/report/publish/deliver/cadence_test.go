@@ -3,13 +3,14 @@ package deliver
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-func TestTheFirstRunAfterMissedOnesSaysThatTheClusterCanBeCheckedAgain(t *testing.T) {
+func TestTheFirstRunAfterMissedOnesSaysThatReportsHaveResumed(t *testing.T) {
 	for name, c := range map[string]struct {
 		unit         time.Duration
 		stored, want []int
@@ -27,8 +28,10 @@ func TestTheFirstRunAfterMissedOnesSaysThatTheClusterCanBeCheckedAgain(t *testin
 			r := &report.Report{StartedAt: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(at) * c.unit)}
 			Track(r, before, report.ToWebhook, report.ToEvents)
 			TrackMissedRuns(r)
-			if Owed(r, before, report.ToWebhook).Access == AccessRestored {
+			if access := Owed(r, before, report.ToWebhook).Access; access == AccessResumed {
 				got = append(got, at)
+			} else if access != "" {
+				t.Errorf("%s: nothing shows a lock-out, but the webhook gets %q at %d", name, access, at)
 			}
 			if access := Owed(r, before, report.ToEvents).Access; access != "" {
 				t.Errorf("%s: the Events, which a locked-out run cannot write, get %q at %d", name, access, at)
@@ -43,5 +46,18 @@ func TestTheFirstRunAfterMissedOnesSaysThatTheClusterCanBeCheckedAgain(t *testin
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: announced at %v, want %v", name, got, c.want)
 		}
+	}
+}
+
+func TestAPauseIsOwedUntilTheWebhookHasGotIt(t *testing.T) {
+	var r, before *report.Report
+	for _, minute := range []int{0, 15, 45, 60} { // nothing is delivered
+		before, r = r, &report.Report{StartedAt: time.Date(2026, 3, 1, 0, minute, 0, 0, time.UTC)}
+		Track(r, before, report.ToWebhook)
+		TrackMissedRuns(r)
+	}
+	const want = "NO REPORT WAS STORED between 2026-03-01 00:15:00 and 2026-03-01 00:45:00 (UTC)"
+	if got := chat(r, before, Owed(r, before, report.ToWebhook)); !strings.Contains(got, want) || strings.Contains(got, "checked again") {
+		t.Errorf("got %q, want %q and no claim of a lock-out", got, want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -50,6 +51,11 @@ func chat(r, before *report.Report, u Update) string {
 			"\nNo new problem is announced until this is repaired.\nNext: "+pasteable(r.WithFlags("ktriage doctor"), "`ktriage doctor`")+", with the credentials of the scheduled run")
 	case AccessRestored:
 		counts = append(counts, "the cluster can be checked again")
+	case AccessResumed:
+		counts = append(counts, "reports have resumed")
+		pause := r.Tracking.Cadence.Untold
+		items = append(items, fmt.Sprintf("NO REPORT WAS STORED between %s and %s (UTC). Runs in that time did not start, or could not store their report. This run has checked the cluster.",
+			pause.From.UTC().Format(time.DateTime), pause.To.UTC().Format(time.DateTime)))
 	}
 	for _, n := range news {
 		tell(fmt.Sprintf("%s (%s)", strings.ToUpper(string(n.Kind)), n.Status), n.Problem, about(n.Incident)+phrase.Prefixed("\nID: ", inert(acceptableID(n))))

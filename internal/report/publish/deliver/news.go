@@ -46,6 +46,8 @@ type Access string
 const (
 	AccessLost     Access = "lost"
 	AccessRestored Access = "restored"
+	// AccessResumed follows a time without stored reports. Whether runs were locked out in it is not known.
+	AccessResumed Access = "resumed"
 )
 
 // News is a problem that is new or worse.
@@ -149,6 +151,8 @@ func Owed(r, before *report.Report, to report.Receiver) (u Update) {
 		u.Access = AccessLost
 	case !r.Tracking.Blind && wasTold:
 		u.Access = AccessRestored
+	case to == report.ToWebhook && r.Tracking.Cadence.Untold != nil && r.Sources.NoAccess == nil:
+		u.Access = AccessResumed
 	}
 	return u
 }
@@ -185,6 +189,9 @@ func Settle(r *report.Report, to report.Receiver) {
 	r.Tracking.ToldBlind = slices.DeleteFunc(r.Tracking.ToldBlind, func(told report.Receiver) bool { return told == to })
 	if r.Tracking.Blind && to != thisRun {
 		r.Tracking.ToldBlind = append(r.Tracking.ToldBlind, to)
+	}
+	if to == report.ToWebhook {
+		r.Tracking.Cadence.Untold = nil
 	}
 	all := r.Tracking.Incidents
 	for _, x := range all {

@@ -38,6 +38,7 @@ type Payload struct {
 	// recurred, with the periods that no earlier run reported.
 	Episodes []PayloadProblem `json:"episodes"`
 	// Access is "lost" once when the cluster can no longer be checked, and "restored" once when it can again.
+	// It is "resumed" after missing runs, if the series cannot record whether they were locked out.
 	Access Access `json:"access,omitempty"`
 	// Server is the address of the API server, as several clusters can have one name.
 	Server string `json:"server,omitempty"`
