@@ -31,6 +31,8 @@ type Taker struct {
 	resource Resource
 	does     string
 	process  string // see pausable
+	// isSibling is set if it shares its systemd slice with the control plane. Only then can a CPU weight help.
+	isSibling bool
 }
 
 // The rates per second from which a user can be a taker (project defaults).
@@ -80,7 +82,7 @@ func TakerOf(u host.Usage, r Resource) (Taker, bool) {
 	if r == Disk && user.Read < user.Written/10 {
 		does = "writes " + checks.Bytes(int64(rate)) + "/s"
 	}
-	return Taker{user, r, does, process}, true
+	return Taker{user, r, does, process, holdsControlPlane(user.Slice, u.Users)}, true
 }
 
 func maintainerIn(u host.Usage) (Taker, bool) {
@@ -98,6 +100,26 @@ func isControlPlane(u host.User) bool {
 	name := cmp.Or(u.Name, strings.TrimSuffix(u.Unit, ".service"))
 	return host.Listener{Name: name}.IsControlPlane() || host.RoleOf(name) != "" || slices.ContainsFunc(host.Components, isPod) ||
 		strings.HasPrefix(name, "ktriage") || name == "kubectl-ktriage"
+}
+
+// holdsControlPlane reports whether a slice holds the node's etcd and API server, as far as it runs them.
+//
+// The kernel divides a cgroup's CPU time among its children by their weights (cgroup-v2.rst, "Weights"). The kubelet puts all pods
+// below kubepods, which is beside system.slice. So the weight of a service does not change what a static pod gets.
+func holdsControlPlane(slice string, users []host.User) bool {
+	isFound := false
+	for _, u := range users {
+		name := cmp.Or(u.Name, strings.TrimSuffix(u.Unit, ".service"))
+		runs := func(r host.Role) bool { return r.Runs(name) || strings.HasPrefix(u.Pod, "kube-system/"+string(r)+"-") }
+		if !slices.ContainsFunc([]host.Role{host.Etcd, host.APIServer, host.K3s, host.Kubelite}, runs) {
+			continue
+		}
+		if u.Slice == "" || u.Slice != slice {
+			return false
+		}
+		isFound = true
+	}
+	return isFound
 }
 
 // Name is the pod or the service, with its busiest process, or else that process.
@@ -163,7 +185,9 @@ func (t Taker) Remedy(node string) checks.Remedy {
 		r.Title, r.Command = "limit {unit} to a fifth of a core until the next boot", "systemctl set-property --runtime {unit} CPUQuota=20%"
 		r.Equivalent = t.edit(edit.Change{Op: edit.LimitCPU, Name: "20%"})
 		r.Cost.GivesUp = "some of that service's throughput"
-	case t.resource == CPU: // a limit would stall the processes that wait for it, as all do for an on-access scanner
+	case t.resource == CPU && !t.isSibling: // a limit would stall the processes that wait for it, as all do for an on-access scanner
+		r.Title, r.Unless = "give {unit} less work, or give the node more CPUs", ""
+	case t.resource == CPU:
 		r.Title, r.Command = "lower the CPU weight of {unit} until the next boot", "systemctl set-property --runtime {unit} CPUWeight="+program.LowCPUWeight
 		r.Equivalent = t.edit(edit.Change{Op: edit.LowerCPUWeight})
 		r.Unless, r.Cost.GivesUp = "", "some of that service's throughput while the CPUs are busy"

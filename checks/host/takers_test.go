@@ -11,12 +11,25 @@ func TestTakerOf(t *testing.T) {
 	in := func(unit string) host.Owner { return host.Owner{Unit: unit} }
 	etcd := host.User{Name: "etcd", PID: 5, Owner: host.Owner{Pod: "kube-system/etcd-cp-1"}, Written: 50 * mib, CPU: 4}
 	scan := host.User{Name: "scan", PID: 7, Owner: in("scan.service"), CPU: 3}
+	daemon := host.User{Name: "scan", Owner: host.Owner{Unit: "scan.service", Starter: host.BySystem, Slice: "system.slice"}, CPU: 6}
+	const daemonTakes = "scan.service (process scan) is the largest CPU consumer, at 0.6 cores"
+	service := func(name, slice string) host.User {
+		return host.User{Name: name, Owner: host.Owner{Unit: name + ".service", Slice: slice}, CPU: 1}
+	}
 	for name, tt := range map[string]struct {
 		resource      Resource
 		users         []host.User
 		want, command string
 	}{
-		"the processes of a service add up": {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUWeight=10"},
+		"the processes of a service add up":          {CPU, []host.User{etcd, scan, scan}, "scan.service (process scan) is the largest CPU consumer, at 0.6 cores", ""},
+		"a weight helps a service in the same slice": {CPU, []host.User{daemon, service("etcd", "system.slice")}, daemonTakes, "systemctl set-property --runtime {unit} CPUWeight=10"},
+		"and k3s":                   {CPU, []host.User{daemon, service("k3s-server", "system.slice")}, daemonTakes, "systemctl set-property --runtime {unit} CPUWeight=10"},
+		"but none in another slice": {CPU, []host.User{daemon, service("etcd", "etcd.slice")}, daemonTakes, ""},
+		"nor a static pod":          {CPU, []host.User{daemon, etcd, service("kubelet", "system.slice")}, daemonTakes, ""},
+		"nor an API server in a pod": {
+			CPU, []host.User{daemon, service("etcd", "system.slice"), {Owner: host.Owner{Pod: "kube-system/kube-apiserver-cp-1"}, CPU: 1}}, daemonTakes, "",
+		},
+		"the slices are unknown": {CPU, []host.User{scan, scan, service("etcd", "")}, daemonTakes, ""},
 		"a job gets a limit": {
 			CPU, []host.User{{Name: "gzip", Owner: host.Owner{Unit: "backup.service", Starter: host.ByTimer}, CPU: 6}},
 			"backup.service (process gzip) is the largest CPU consumer, at 0.6 cores", "systemctl set-property --runtime {unit} CPUQuota=20%",

@@ -43,6 +43,8 @@ type Owner struct {
 	Unit string `json:"unit,omitempty"`
 	// Starter is what starts a service. It is empty in older captures.
 	Starter Starter `json:"starter,omitempty"`
+	// Slice is the systemd slice that holds a unit's cgroup. It is empty if that is unknown.
+	Slice string `json:"slice,omitempty"`
 }
 
 // A Starter is what starts a systemd service.

@@ -154,6 +154,9 @@ Other processes may wait for a daemon, such as an on-access scanner, so a daemon
 only gets --lower-cpu-weight. --limit-cpu and --pause need a job, which a timer
 or systemd-run has started. --stop needs a timer.
 
+A CPU weight counts only within the service's slice. It helps an etcd or k3s that
+runs as a service there, but no pod.
+
 It refuses the services of Kubernetes, and the databases, storage servers, network
 services and package managers that it knows by name. It stops no service that a
 running unit requires. A timer that starts the service more than once an hour

@@ -95,6 +95,7 @@ func (s *Sampler) sample(now time.Time) {
 		step.Cgroups = heaviest(s.cgroupUsers(s.cgroups, cgroups), seconds)
 		s.namePods(step.Processes, step.Cgroups)
 		s.addStarters(step.Processes, step.Cgroups)
+		addSlices(cgroups, step.Processes, step.Cgroups)
 	}
 	s.at, s.processes, s.cgroups, s.connections = now, processes, cgroups, connections
 	if step.From.IsZero() {

@@ -61,6 +61,7 @@ func (s *Sampler) namePods(lists ...[]host.User) {
 type cgroupCounters struct {
 	cpu   float64             // seconds
 	disks map[string]transfer // by device number
+	slice string
 }
 
 type transfer struct{ written, read int64 }
@@ -74,19 +75,36 @@ func (s *Sampler) readCgroups() map[host.Owner]cgroupCounters {
 			b, _ := s.read(dir + "/cpu.stat") // here and below, a controller may be off
 			cpu := float64(field(b, "usage_usec")) / 1e6
 			b, _ = s.read(dir + "/io.stat")
-			out[o] = cgroupCounters{cpu, parseTransfers(string(b))}
+			out[o] = cgroupCounters{cpu, parseTransfers(string(b)), sliceOf(dir)}
 		})
 		return out
 	}
 	walkOwners(root+"/cpuacct", 0, func(o host.Owner, dir string) {
 		b, _ := s.read(dir + "/cpuacct.usage")
-		out[o] = cgroupCounters{cpu: float64(field(b, "")) / 1e9}
+		out[o] = cgroupCounters{cpu: float64(field(b, "")) / 1e9, slice: sliceOf(dir)}
 	})
 	walkOwners(root+"/blkio", 0, func(o host.Owner, dir string) {
 		b, _ := s.read(dir + "/blkio.throttle.io_service_bytes_recursive")
-		out[o] = cgroupCounters{out[o].cpu, parseTransfers(string(b))}
+		out[o] = cgroupCounters{out[o].cpu, parseTransfers(string(b)), out[o].slice}
 	})
 	return out
+}
+
+// sliceOf returns the slice that holds a cgroup, or "".
+func sliceOf(dir string) string {
+	if parent := filepath.Base(filepath.Dir(dir)); strings.HasSuffix(parent, ".slice") {
+		return strings.ToValidUTF8(parent, "?")
+	}
+	return ""
+}
+
+// addSlices names the slice of each user that is in a unit.
+func addSlices(cgroups map[host.Owner]cgroupCounters, lists ...[]host.User) {
+	for _, users := range lists {
+		for i, u := range users {
+			users[i].Slice = cgroups[host.Owner{Unit: u.Unit}].slice
+		}
+	}
 }
 
 // walkOwners visits the cgroups of pods and units, whose counters include the cgroups below them.

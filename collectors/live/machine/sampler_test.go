@@ -168,7 +168,7 @@ func TestSamplerReadsCgroups(t *testing.T) {
 				n.run(fakeProcess{pid: 1, name: "systemd", cgroup: "/init.scope", written: i * 100, reapedCPU: i * 50, reaped: i},
 					fakeProcess{pid: 20, ppid: 1, start: 20, name: "mysqld", cgroup: backupPod + "/crio-1.scope", written: i * 900, cpu: i * 30})
 			}
-			n.want(host.User{Owner: host.Owner{Unit: "backup.service", Starter: host.BySystem}, Written: 100 * mib, CPU: 0.5, Near: 100 * mib},
+			n.want(host.User{Owner: host.Owner{Unit: "backup.service", Starter: host.BySystem, Slice: "system.slice"}, Written: 100 * mib, CPU: 0.5, Near: 100 * mib},
 				host.User{Name: "mysqld", PID: 20, Parent: "systemd", ParentPID: 1, Owner: host.Owner{Pod: "ops/backup-x"}, Written: 900 * mib, CPU: 0.3, Far: 900 * mib})
 		})
 	}
