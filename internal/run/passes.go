@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/advise/annotate"
 	"github.com/ktriage/ktriage/internal/judge"
+	"github.com/ktriage/ktriage/internal/judge/annotate"
 )
 
 // A pass collects more after the primary collection. It revises nothing: that is for the judge.

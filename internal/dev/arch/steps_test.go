@@ -48,7 +48,7 @@ func stepWrites(t *testing.T, c proseChecker, path string, files ...*ast.File) [
 		return false
 	}
 	dir := strings.TrimPrefix(path, module+"/")
-	isPlanner := under(dir, plannerPackages) && dir != "internal/advise/annotate"
+	isPlanner := under(dir, plannerPackages)
 	isWrite := func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
