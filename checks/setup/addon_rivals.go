@@ -3,6 +3,7 @@ package setup
 import (
 	"slices"
 
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -23,8 +24,8 @@ func (a *addon) markCandidates() {
 		}
 		hasRivalInFile := d.File != "" && (a.hasChangedOptions || a.hasLoopingZone)
 		hasRival := slices.ContainsFunc(a.found, isRival) || hasRivalInFile
-		own.Revert.Candidate = &edit.Candidate{
-			Setting: d.field, Summary: d.field, Words: d.Words,
+		d.doubt = &drift.Difference{
+			Setting: d.field, Summary: d.field, Words: d.Words, Reverts: []*edit.Revert{own.Revert},
 			IsUnrivaled: a.mayBeMistake(d) && (d.isUnresolved || !hasRival),
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/clock"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/rollout"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/graph"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -57,7 +58,9 @@ func (a *addon) failedAfterRollout(w graph.Workload) {
 		}
 	}
 	d.repair = d.fromRevisions(edit.PodTemplate)
-	d.ownEdit().Revert.Candidate = &edit.Candidate{Setting: edit.PodTemplate, Summary: "the pod template", Words: words}
+	d.doubt = &drift.Difference{
+		Setting: edit.PodTemplate, Summary: "the pod template", Words: words, Reverts: []*edit.Revert{d.ownEdit().Revert},
+	}
 }
 
 // commandErrors returns the words of the errors that a wrong command line causes in a workload's own pods.

@@ -115,14 +115,18 @@ func reportChanges(p *checks.Pass, h healthy.History, all []healthy.Change) {
 			}
 		}
 	}
-	repairs := fromRecord(h, objects.Ref{Kind: c.Kind, Namespace: object.Namespace, Name: object.Name})
-	if len(repairs) == 0 {
-		repairs = []checks.Remedy{undo}
-	}
 	t := collectors.Target{Component: collectors.Cluster, Name: strings.ToLower(c.Kind) + "/" + strings.TrimPrefix(c.Name, "kube-system/")}
 	v := p.Info(t, "%s", describeChange(c)).SaidOf(object)
 	if len(all) > 1 {
 		v.Note(checks.NoteDetail, "%s changed", checks.Count(len(all)-1, "more field"))
+	}
+	ref := objects.Ref{Kind: c.Kind, Namespace: object.Namespace, Name: object.Name}
+	var repairs []checks.Remedy
+	for _, revert := range h.Reverts(ref.Kind, recordedName(ref)) {
+		repairs = append(repairs, fromRecord(v, revert, ref))
+	}
+	if len(repairs) == 0 {
+		repairs = []checks.Remedy{undo}
 	}
 	s.Mark(v).Note(checks.NoteTime, "the change was made %s", c.When()).OnlyRemedy(look).OnlyRemedy(repairs...)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/analysis/defaults"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -37,6 +38,8 @@ type difference struct {
 	program condition.Program
 	repair  []checks.Remedy
 	fix     fileFix // for a difference in a file
+	// doubt is set if it may be deliberate, so that its repair needs evidence.
+	doubt *drift.Difference
 	// isUnresolved is set if it names an address that no part of the cluster is known to have, or an upstream server that is CoreDNS itself.
 	isUnresolved bool
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
@@ -94,7 +97,10 @@ func (d difference) report(p *checks.Pass) {
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
 	if recorded == nil {
-		d.repair = d.withRecordedRepairs(history)
+		d.repair = d.withRecordedRepairs(v, history)
+	}
+	if d.doubt != nil {
+		v.Attach(d.doubt)
 	}
 	for i, r := range d.repair {
 		if d.object == nil && r.Unless == onPurpose {
@@ -109,33 +115,32 @@ func (d difference) report(p *checks.Pass) {
 
 // withRecordedRepairs adds to the difference's own repairs those from the record, which knows the cluster's own settings.
 // This finding takes the place of that of setup-changed, so it also has the reverts of the object's other differences.
-func (d difference) withRecordedRepairs(h healthy.History) []checks.Remedy {
+func (d difference) withRecordedRepairs(v *checks.Verdict, h healthy.History) []checks.Remedy {
+	own := d.ownEdit()
+	editsOneSetting := own != nil && d.object != nil && d.field != "replicas" && (d.File == "" || d.fix != fileFix{})
 	var recorded []checks.Remedy
-	for _, r := range fromRecord(h, d.ref) {
-		if !edit.RevertOf(r.Action).IsUnsafe() {
+	for _, revert := range h.Reverts(d.ref.Kind, recordedName(d.ref)) {
+		isOfThisSetting := editsOneSetting && !revert.IsFault && strings.HasSuffix("."+d.field, "."+revert.Setting)
+		if !revert.Edit.Revert.IsUnsafe() && !isOfThisSetting {
+			r := fromRecord(v, revert, d.ref)
 			r.Cost.Confined = d.Needed
 			recorded = append(recorded, r)
 		}
 	}
-	own := d.ownEdit()
-	editsOneSetting := own != nil && d.object != nil && d.field != "replicas" && (d.File == "" || d.fix != fileFix{})
 	if !editsOneSetting {
 		return slices.Concat(recorded, d.repair)
 	}
-	repairs := d.repair
+	var earlier []checks.Remedy
 	if c := own.Changes[0]; c.Op == edit.Set && h.HasEarlierValue(d.ref.Kind, recordedName(d.ref), c.Name) {
-		earlier := d.fromRevisions(c.Name)
-		edit.RevertOf(earlier[0].Action).Candidate = own.Revert.Candidate
-		repairs = slices.Concat(earlier, repairs)
+		earlier = d.fromRevisions(c.Name)
 	}
-	if own.Revert.Candidate == nil { // it is a fault in itself
-		return repairs
+	if d.doubt == nil { // it is a fault in itself
+		return slices.Concat(earlier, d.repair)
 	}
-	isOfThisSetting := func(r checks.Remedy) bool {
-		c := edit.RevertOf(r.Action).Candidate
-		return c != nil && strings.HasSuffix("."+d.field, "."+c.Setting)
+	for _, r := range earlier {
+		d.doubt.Reverts = append(d.doubt.Reverts, edit.RevertOf(r.Action))
 	}
-	return slices.Concat(repairs, slices.DeleteFunc(recorded, isOfThisSetting))
+	return slices.Concat(earlier, d.repair, recorded)
 }
 
 // ownEdit returns the edit of the difference's first repair, or nil.

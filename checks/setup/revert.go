@@ -8,18 +8,23 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	model "github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
-// fromRecord returns a repair for each difference between an object and the last healthy run that the record can take back.
-func fromRecord(h healthy.History, object objects.Ref) (repairs []checks.Remedy) {
-	for _, revert := range h.Reverts(object.Kind, recordedName(object)) {
-		repairs = append(repairs, repairOf(revert, object))
+// fromRecord returns the repair for a difference between an object and the last healthy run.
+// If the difference may be deliberate, it is attached to the finding.
+func fromRecord(v *checks.Verdict, revert healthy.Revert, object objects.Ref) checks.Remedy {
+	if !revert.IsFault {
+		v.Attach(&drift.Difference{
+			Setting: revert.Setting, Summary: revert.Summary, Words: revert.Words, IsUnrivaled: revert.IsUnrivaled,
+			Reverts: []*edit.Revert{revert.Edit.Revert},
+		})
 	}
-	return repairs
+	return repairOf(revert, object)
 }
 
 // recordedName is the name of an object in a record.

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
 	model "github.com/ktriage/ktriage/internal/model/setup"
@@ -40,6 +41,12 @@ func firstRepair(t *testing.T, findings []checks.Finding, target string) checks.
 	}
 	t.Fatalf("%s has no repair in %+v", target, findings)
 	return checks.Remedy{}
+}
+
+// firstDifference returns what the first repair takes back, if that may be deliberate.
+func firstDifference(t *testing.T, findings []checks.Finding, target string) *drift.Difference {
+	d, _ := drift.OfObjects(findings...).RevertedBy(firstRepair(t, findings, target))
+	return d.Difference
 }
 
 func healthyAddons(t *testing.T) string {
@@ -168,12 +175,13 @@ func TestARepairKeepsADeliberateChange(t *testing.T) {
 			"service/kube-dns/selector", `system --set spec.selector={"k8s-app":"kube-dns"}`, false},
 	} {
 		broken := strings.NewReplacer(append(tt.replace, "Version: '1'", "Version: '2'")...).Replace(own) + record
-		r := firstRepair(t, checktest.Findings(t, broken, AddonDefaults), tt.target)
+		findings := checktest.Findings(t, broken, AddonDefaults)
+		r := firstRepair(t, findings, tt.target)
 		if got := changesOf(r); !strings.HasSuffix(got, tt.want) {
 			t.Errorf("%s: got %s, want only %s", tt.name, got, tt.want)
 		}
-		revert := edit.RevertOf(r.Action)
-		if got := revert != nil && revert.Candidate != nil && !revert.Candidate.IsUnrivaled; got != tt.needsEvidence {
+		candidate := firstDifference(t, findings, tt.target)
+		if got := candidate != nil && !candidate.IsUnrivaled; got != tt.needsEvidence {
 			t.Errorf("%s: needs evidence: got %t, want %t", tt.name, got, tt.needsEvidence)
 		}
 	}
@@ -228,7 +236,7 @@ func TestALoopInAStubDomainDoesNotBlameTheRootZone(t *testing.T) {
 	broken := strings.NewReplacer(
 		"10.0.0.53", "10.0.0.54", `loadbalance\n}`, `loadbalance\n}\ncorp.example {\n    loop\n    forward . 127.0.0.1\n}`, "Version: '1'", "Version: '2'",
 	).Replace(own) + record
-	candidate := edit.RevertOf(firstRepair(t, checktest.Findings(t, broken, AddonDefaults), "configmap/coredns/forward").Action).Candidate
+	candidate := firstDifference(t, checktest.Findings(t, broken, AddonDefaults), "configmap/coredns/forward")
 	if candidate.IsUnrivaled {
 		t.Error("the root zone's upstream is reverted without evidence")
 	}
@@ -257,7 +265,7 @@ func TestADaemonSetThatRolledOutIsRolledBackOnlyForAnError(t *testing.T) {
 			"observedGeneration: 1,", "observedGeneration: 2, updatedNumberScheduled: "+tt.updated+",",
 		).Replace(own) + record
 		findings := checktest.Findings(t, broken, AddonDefaults)
-		candidate := edit.RevertOf(firstRepair(t, findings, "daemonset/kube-proxy").Action).Candidate
+		candidate := firstDifference(t, findings, "daemonset/kube-proxy")
 		if got := candidate != nil && !candidate.IsUnrivaled; got != tt.needsError {
 			t.Errorf("%s: needs an error: got %t, want %t", tt.name, got, tt.needsError)
 		}

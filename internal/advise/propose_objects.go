@@ -78,12 +78,9 @@ func (p planner) provenRevertOfSubject() (advice.Step, bool) {
 // provenRevertsOf returns the reverts of an object that any finding offers, and that evidence ties to a failure.
 func (p planner) provenRevertsOf(object condition.Ref) []checks.Remedy {
 	var proven []checks.Remedy
-	for _, f := range p.run.Findings {
-		for _, remedy := range f.Remedies {
-			o := link.ObjectRevertOf(remedy)
-			if o != nil && link.IsEditOf(o, object) && link.IsProvenRevert(o, f.Remedies, p.run.Findings) {
-				proven = append(proven, remedy)
-			}
+	for _, d := range drift.OfObjects(p.run.Findings...) {
+		if d.IsOf(object) && isProven(d, p.run.Findings) {
+			proven = append(proven, *d.Remedy)
 		}
 	}
 	return proven
@@ -175,7 +172,7 @@ func (p planner) undoOf(o origin.Origin, r *ranking) (undo checks.Remedy, object
 	}
 	if recorded, isRecorded := p.recordedRevert(refOf(o)); isRecorded {
 		// The repair of a node was tried on the model of the scheduler.
-		deletes := link.ObjectRevertOf(recorded).Changes[0].Op == edit.Delete
+		deletes := recorded.Action.(*edit.Object).Changes[0].Op == edit.Delete
 		if isLastResort := deletes || recorded.Cost.GivesUp != "" || o.Kind == "Node"; !isLastResort {
 			objection = ""
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
@@ -24,36 +26,47 @@ const mostNamed = 6
 // They may take back a deliberate change.
 // If that leaves no revert, a remedy that names the differences takes their place.
 func (ps *proposals) rejectUnprovenReverts(x situation.Situation) {
-	remedies := ps.remedies()
-	isUnproven := func(r checks.Remedy) bool {
-		o := link.ObjectRevertOf(r)
-		return o != nil && !link.IsProvenRevert(o, remedies, x.Findings)
+	if !slices.ContainsFunc(ps.remedies(), revertsObject) {
+		return
 	}
-	first := slices.IndexFunc(remedies, isUnproven)
+	differences := append(drift.OfObjects(x.Finding), drift.OfObjects(x.Findings...)...)
+	isUnproven := func(r checks.Remedy) bool {
+		d, found := differences.RevertedBy(r)
+		return found && !isProven(d, x.Findings)
+	}
+	first := slices.IndexFunc(ps.remedies(), isUnproven)
 	if first < 0 {
 		return
 	}
-	grounds := ps.kept[first].Grounds
+	rejected := ps.kept[first]
 	ps.reject("nothing ties the failure to that change, which may be deliberate", isUnproven)
-	if slices.ContainsFunc(ps.remedies(), func(r checks.Remedy) bool { return link.ObjectRevertOf(r) != nil }) {
+	if slices.ContainsFunc(ps.remedies(), revertsObject) {
 		return
 	}
+	grounds := rejected.Grounds
 	grounds.Evidence = "the object has changed, and no evidence says which change is the mistake"
-	examine := examineDifferences(x, link.ObjectRevertOf(remedies[first]))
+	d, _ := differences.RevertedBy(rejected.Remedy)
+	examine := examineDifferences(d.Target, differences.Of(d), x.Finding.Check)
 	ps.kept = slices.Insert(ps.kept, first, advice.Proposal{Remedy: examine, Grounds: grounds})
 }
 
+func revertsObject(r checks.Remedy) bool {
+	o, isObject := r.Action.(*edit.Object)
+	return isObject && o.Revert != nil
+}
+
+// isProven reports whether the findings of a run tie the difference of an object to a failure.
+func isProven(d drift.Drift, findings []checks.Finding) bool {
+	return link.Of(link.RevertDifference, d, &link.Failure{Findings: findings}, time.Time{}).Exists()
+}
+
 // examineDifferences returns the remedy for an object in which nothing says which difference is the mistake.
-func examineDifferences(x situation.Situation, o *edit.Object) checks.Remedy {
+// It names the differences that one check has found.
+func examineDifferences(o *edit.Object, differences drift.List, check checks.ID) checks.Remedy {
 	var names []string
-	for _, f := range slices.Concat([]checks.Finding{x.Finding}, x.Findings) {
-		if f.Check != x.Finding.Check {
-			continue
-		}
-		for _, revert := range link.RevertsOfSameObject(o, f.Remedies) {
-			if c := revert.Revert.Candidate; c != nil && !slices.Contains(names, c.Summary) {
-				names = append(names, c.Summary)
-			}
+	for _, d := range differences {
+		if d.Finding.Check == check && d.Difference != nil && !slices.Contains(names, d.Difference.Summary) {
+			names = append(names, d.Difference.Summary)
 		}
 	}
 	r := checks.Remedy{

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -39,10 +40,14 @@ func emptyRun(t *testing.T, findings ...checks.Finding) Run {
 }
 
 func TestOnlyTheDifferenceWithEvidenceIsReverted(t *testing.T) {
+	var attached []any
 	revert := func(field string, isOnly bool, word string) checks.Remedy {
 		path := "webhooks[name=w]." + field
-		candidate := &edit.Candidate{Setting: path, Summary: field, IsUnrivaled: isOnly, Words: [][]string{{word}}}
-		return editing(validating, &edit.Revert{Source: healthy.Source, Candidate: candidate}, edit.Change{Op: edit.Set, Name: path, Value: "1"})
+		r := &edit.Revert{Source: healthy.Source}
+		attached = append(attached, &drift.Difference{
+			Setting: path, Summary: field, IsUnrivaled: isOnly, Words: [][]string{{word}}, Reverts: []*edit.Revert{r},
+		})
+		return editing(validating, r, edit.Change{Op: edit.Set, Name: path, Value: "1"})
 	}
 	several := []checks.Remedy{
 		revert("failurePolicy", false, ""), revert("clientConfig.service.name", false, "typo"), revert("clientConfig.service.path", false, "/v2"),
@@ -64,6 +69,7 @@ func TestOnlyTheDifferenceWithEvidenceIsReverted(t *testing.T) {
 		{"hardening before the backend was lost", only, condition.WebhookBackendMissing, "", editor},
 	} {
 		changed := findingAbout(validating, checks.Info, condition.ConfigChanged, tt.reverts...)
+		changed.Attached = attached
 		failure := findingAbout(validating, checks.Critical, tt.failure)
 		failure.Quotes = []checks.Quote{{Text: tt.message}}
 		steps := emptyRun(t, changed, failure).StepsFor(changed, changed.Remedies)

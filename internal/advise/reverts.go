@@ -79,13 +79,11 @@ func (r Run) problemCausedBy(f checks.Finding) diagnose.Problem {
 
 // describeRevert says what a revert takes back. One finding can have a revert for each of an object's differences.
 func describeRevert(remedy checks.Remedy, f checks.Finding) string {
-	own := edit.RevertOf(remedy.Action).Candidate
-	isOfOtherDifference := func(r checks.Remedy) bool {
-		other := edit.RevertOf(r.Action)
-		return other != nil && other.Candidate != own
-	}
-	if own != nil && slices.ContainsFunc(f.Remedies, isOfOtherDifference) {
-		return f.Subject.String() + " has changed in " + own.Summary
+	differences := drift.OfObjects(f)
+	own, _ := differences.RevertedBy(remedy)
+	isOther := func(d drift.Drift) bool { return d.Difference != own.Difference }
+	if own.Difference != nil && slices.ContainsFunc(differences, isOther) {
+		return f.Subject.String() + " has changed in " + own.Difference.Summary
 	}
 	return f.Sentence()
 }

@@ -21,8 +21,6 @@ type Revert struct {
 	Modified map[string]map[string]time.Time
 	// Unsafe says what may depend on the change by now, and the safe way to take it back. Such a revert is refused.
 	Unsafe string
-	// Candidate is set unless the difference that the edit of an API object takes back is known to be a fault.
-	Candidate *Candidate `json:",omitempty"`
 	// Replicas are the nodes that have the good values, if those come from other nodes. The diagnosis must visit them again.
 	Replicas []string
 	// Replacement is set if the edit replaces a whole file.

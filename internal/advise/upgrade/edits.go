@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/kubeadm"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
-	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
@@ -31,12 +30,11 @@ func (p *pass) edits() {
 		p.unseen(now, "", "manual edits that kubeadm will overwrite", gap)
 		return
 	}
-	fleet := sibling.Read(p.entities)
 	var others, patched groups[overwrite]
 	var fatal groups[loss]
 	var uncompared []string
 	for _, i := range p.instances {
-		differences, compared := fleet.Overwritten(condition.Program(i.program), i.node, p.Stored)
+		differences, compared := p.Overwritten(condition.Program(i.program), i.node)
 		if !compared && slices.Contains(controlPlane, i.program) && !slices.Contains(uncompared, i.node) {
 			uncompared = append(uncompared, i.node)
 		}
@@ -66,11 +64,11 @@ func (p *pass) edits() {
 			case isFatal:
 				fatal.add(x, i.node)
 			case d.Aspect == drift.PodFields, d.Aspect == drift.Probes:
-				fields = append(fields, d.Name)
-			case d.Value == "" && d.Good == "mounted":
-				names = append(names, d.Name+" is not mounted (kubeadm mounts it)")
+				fields = append(fields, d.Setting)
+			case d.Present.Text == "" && d.Good.Text == "mounted":
+				names = append(names, d.Setting+" is not mounted (kubeadm mounts it)")
 			default:
-				names = append(names, d.String())
+				names = append(names, describe(d))
 			}
 		}
 		if len(fields) > 0 {
@@ -120,13 +118,18 @@ func (p *pass) overwritten(x overwrite, nodes []string) {
 		"kubeadm will overwrite these settings of %s on %s, because they differ from its stored configuration: %s", x.program, some(nodes), x.settings).first(keep)
 }
 
+// describe says what a setting is, and what kubeadm will write.
+func describe(d drift.Drift) string {
+	return fmt.Sprintf("%s is %s (%s: %s)", d.Setting, d.Present, checks.List(d.GoodFrom, 3), d.Good)
+}
+
 // isEdit leaves out what another version of kubeadm wrote into etcd's manifest, and a flag that is already reported as removed.
-func (p *pass) isEdit(i instance, d sibling.Difference) bool {
-	name := strings.TrimPrefix(d.Name, "--")
+func (p *pass) isEdit(i instance, d drift.Drift) bool {
+	name := strings.TrimPrefix(d.Setting, "--")
 	if i.program == lifecycle.Etcd {
 		_, added := p.lasting(i)[name]
-		sameData := p.keepsDataDir(i) && (name == "data-dir" || d.Name == p.Stored.Config.Etcd.Local.DataDir)
-		if sameData || strings.Contains(d.Name, "Probe") || d.Aspect == drift.Flags && !added && !p.locatesData(i, d) {
+		sameData := p.keepsDataDir(i) && (name == "data-dir" || d.Setting == p.Stored.Config.Etcd.Local.DataDir)
+		if sameData || strings.Contains(d.Setting, "Probe") || d.Aspect == drift.Flags && !added && !p.locatesData(i, d) {
 			return false
 		}
 	}

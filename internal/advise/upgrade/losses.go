@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/analysis/sibling"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -47,23 +47,23 @@ func (x loss) remedy() checks.Remedy {
 	return r
 }
 
-func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) {
+func (p *pass) lossOf(i instance, d drift.Drift, r rewrite) (loss, bool) {
 	if x, lost := p.statefulLoss(i, d, r); lost {
 		return x, true
 	}
-	x := loss{i.program, d.Name, "on stale or empty data: " + d.String(),
-		"store the present value of " + d.Name + " in apiServer.extraArgs"}
-	if d.Name == "--etcd-servers" {
+	x := loss{i.program, d.Setting, "on stale or empty data: " + describe(d),
+		"store the present value of " + d.Setting + " in apiServer.extraArgs"}
+	if d.Setting == "--etcd-servers" {
 		x.change = "store the present --etcd-servers and their TLS files under etcd.external"
 	}
 	if i.program == lifecycle.Etcd {
 		x.change = "set etcd.local.dataDir to the data's directory on the host; use a patch for a WAL directory, or if the path differs between nodes"
 	}
-	if d.Name != "--quota-backend-bytes" {
+	if d.Setting != "--quota-backend-bytes" {
 		return x, p.locatesData(i, d)
 	}
-	x.outcome, x.change = "with a database near or above its quota: "+d.String(), "store the present quota in etcd.local.extraArgs"
-	quota, _ := strconv.ParseInt(d.Good, 10, 64) // 0, the default, if it is not set
+	x.outcome, x.change = "with a database near or above its quota: "+describe(d), "store the present quota in etcd.local.extraArgs"
+	quota, _ := strconv.ParseInt(d.Good.Text, 10, 64) // 0, the default, if it is not set
 	sizes, gap := each(p, etcd.DB)
 	for _, a := range sizes {
 		if a.Target.Is(i.Target) {
@@ -78,19 +78,19 @@ func (p *pass) lossOf(i instance, d sibling.Difference, r rewrite) (loss, bool) 
 const nearQuota = 0.8
 
 // locatesData reports whether a difference would lead to other data, as after a restore to another directory.
-func (p *pass) locatesData(i instance, d sibling.Difference) bool {
-	switch d.Name {
+func (p *pass) locatesData(i instance, d drift.Drift) bool {
+	switch d.Setting {
 	case "--etcd-servers":
-		kept := func(server string) bool { return strings.Contains(d.Value, server) }
+		kept := func(server string) bool { return strings.Contains(d.Present.Text, server) }
 		stacked := p.Stored.Config.Etcd.External == nil && slices.ContainsFunc(p.of(lifecycle.Etcd), func(member instance) bool {
 			return slices.ContainsFunc(strings.FieldsFunc(member.flags["advertise-client-urls"], func(r rune) bool { return r == ',' }), kept)
 		})
-		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Good, ","), kept)
+		return !stacked && !kept("//localhost:") && !slices.ContainsFunc(strings.Split(d.Good.Text, ","), kept)
 	case "--etcd-prefix", "--etcd-servers-overrides", "--wal-dir":
-		return setup.HazardOf(condition.Program(i.program), setup.Change{Setting: d.Name, From: d.Value, To: d.Good}).Harm == setup.RedirectsData
+		return setup.HazardOf(condition.Program(i.program), setup.Change{Setting: d.Setting, From: d.Present.Text, To: d.Good.Text}).Harm == setup.RedirectsData
 	}
 	want := cmp.Or(p.Stored.Config.Etcd.Local.DataDir, "/var/lib/etcd")
-	return i.program == lifecycle.Etcd && d.Good == want && !p.keepsDataDir(i)
+	return i.program == lifecycle.Etcd && d.Good.Text == want && !p.keepsDataDir(i)
 }
 
 // keepsDataDir reports whether etcd's data is where kubeadm expects it on the host, whatever its path in the container.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
-	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -48,12 +47,12 @@ func dependentsOf(program lifecycle.Program, flag string) string {
 // A rewrite is the flags of an instance before and after kubeadm writes its manifest.
 type rewrite struct{ before, after map[string]string }
 
-func rewriteOf(i instance, differences []sibling.Difference) rewrite {
+func rewriteOf(i instance, differences drift.List) rewrite {
 	r := rewrite{i.flags, map[string]string{}}
 	maps.Copy(r.after, i.flags)
 	for _, d := range differences {
 		if d.Aspect == drift.Flags {
-			r.after[strings.TrimPrefix(d.Name, "--")] = d.Good
+			r.after[strings.TrimPrefix(d.Setting, "--")] = d.Good.Text
 		}
 	}
 	return r
@@ -114,29 +113,29 @@ var extraArgsFields = map[lifecycle.Program]string{
 
 // statefulLoss reports whether a difference takes away something that stored data or credentials depend on: a flag, the
 // directory of its file, or a KMS plugin.
-func (p *pass) statefulLoss(i instance, d sibling.Difference, r rewrite) (loss, bool) {
+func (p *pass) statefulLoss(i instance, d drift.Drift, r rewrite) (loss, bool) {
 	lossFor := func(dependents, change string) (loss, bool) {
-		return loss{i.program, d.Name, "with changed settings, which can make the " + dependents + " unusable: " + d.String(), change}, true
+		return loss{i.program, d.Setting, "with changed settings, which can make the " + dependents + " unusable: " + describe(d), change}, true
 	}
 	switch d.Aspect {
 	case drift.Flags:
-		flag := strings.TrimPrefix(d.Name, "--")
+		flag := strings.TrimPrefix(d.Setting, "--")
 		if dependents := dependentsOf(i.program, flag); dependents != "" && r.locksOut(flag) {
-			return lossFor(dependents, p.howToKeep(i.program, flag, d.Value))
+			return lossFor(dependents, p.howToKeep(i.program, flag, d.Present.Text))
 		}
 	case drift.HostPaths:
 		for _, flag := range slices.Sorted(maps.Keys(i.flags)) {
 			dependents, file := dependentsOf(i.program, flag), i.flags[flag]
-			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && kube.IsMounted([]string{d.Value}, i.Manifest.OnHost(file)) {
-				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Good+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
+			if dependents != "" && path.IsAbs(file) && i.Manifest != nil && kube.IsMounted([]string{d.Present.Text}, i.Manifest.OnHost(file)) {
+				return lossFor(dependents, "store that directory in extraVolumes or certificatesDir, or copy its files to "+d.Good.Text+"; ktriage cannot see such a copy, so it reports this until you add a suppression to its configuration")
 			}
 		}
 	case drift.KubeletConfig:
-		if d.Name == "authentication.x509.clientCAFile" && d.Value != "" && i.flags["client-ca-file"] == "" {
-			return lossFor("issued certificates", "store the present value of "+d.Name+" in "+storeOf(i.program)+", which all nodes share")
+		if d.Setting == "authentication.x509.clientCAFile" && d.Present.Text != "" && i.flags["client-ca-file"] == "" {
+			return lossFor("issued certificates", "store the present value of "+d.Setting+" in "+storeOf(i.program)+", which all nodes share")
 		}
 	case drift.PodFields:
-		if d.Name == "sidecars" && isKMSPlugin(i, d.Value) {
+		if d.Setting == "sidecars" && isKMSPlugin(i, d.Present.Text) {
 			return lossFor("encrypted objects", "")
 		}
 	}
@@ -149,7 +148,7 @@ func isKMSPlugin(i instance, name string) bool {
 }
 
 // possibleKMSPlugins lists the lost sidecars and mounts that may serve a KMS plugin, although their names do not say so.
-func (p *pass) possibleKMSPlugins(i instance, differences []sibling.Difference) (parts []string) {
+func (p *pass) possibleKMSPlugins(i instance, differences drift.List) (parts []string) {
 	if i.flags["encryption-provider-config"] == "" {
 		return nil
 	}
@@ -161,8 +160,8 @@ func (p *pass) possibleKMSPlugins(i instance, differences []sibling.Difference) 
 		}
 	}
 	for _, d := range differences {
-		if d.Aspect == drift.PodFields && d.Name == "sidecars" && d.Value != "" && !isKMSPlugin(i, d.Value) {
-			parts = append(parts, "the sidecar "+d.Value)
+		if d.Aspect == drift.PodFields && d.Setting == "sidecars" && d.Present.Text != "" && !isKMSPlugin(i, d.Present.Text) {
+			parts = append(parts, "the sidecar "+d.Present.Text)
 		}
 	}
 	return parts

@@ -15,18 +15,29 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/collectors/kubeadm"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/entity"
-	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
 // A Run is a finished diagnosis.
 type Run struct {
-	Views     []*collectors.Snapshot // the best first
-	Stored    sibling.Stored
-	Findings  []checks.Finding
-	Diagnosis diagnose.Diagnosis
+	Views  []*collectors.Snapshot // the best first
+	Stored Stored
+	// Overwritten returns the settings of a program that differ from what kubeadm would write, and whether they could be compared.
+	Overwritten func(program condition.Program, node string) (drifts drift.List, compared bool)
+	Findings    []checks.Finding
+	Diagnosis   diagnose.Diagnosis
+}
+
+// Stored is the configuration that kubeadm has stored in the cluster.
+type Stored struct {
+	Config  kubeadm.Config
+	Kubelet map[string]string
+	// Elsewhere is set if something other than kubeadm writes the manifests.
+	Elsewhere bool
 }
 
 // An Assessment is what stands in the way of an upgrade. Versions are minor versions.

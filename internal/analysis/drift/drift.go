@@ -1,6 +1,6 @@
 // Package drift has the one type for something that differs from a good state: a setting, a file, an API object or a
-// credential. The judge lists the drifts of a result once. Package link ties them to problems, and package advise takes
-// them back.
+// credential. The judge lists the drifts of a result once, apart from those of API objects.
+// Package link ties them to problems, and package advise takes them back.
 package drift
 
 import (
@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -30,6 +31,8 @@ const (
 	Credential
 	// TracedObject is an API object that a problem was traced to.
 	TracedObject
+	// ObjectDifference is a field of an API object, or its existence, that a finding has a revert for.
+	ObjectDifference
 )
 
 // An Address says where a drift is. The fields that do not apply are empty.
@@ -60,7 +63,7 @@ type Drift struct {
 	// IsPending says that its program has not loaded it yet.
 	IsPending bool
 
-	// Finding reports a Setting.
+	// Finding reports a Setting or an ObjectDifference.
 	Finding *checks.Finding
 	// NodeSetting describes a Setting that was found by comparing the programs on the nodes.
 	NodeSetting
@@ -70,6 +73,11 @@ type Drift struct {
 	Fault *CredentialFault
 	// Origin describes a TracedObject.
 	Origin *origin.Origin
+	// Remedy takes an ObjectDifference back, and Target is its edit.
+	Remedy *checks.Remedy
+	Target *edit.Object
+	// Difference describes an ObjectDifference. It is nil if that is a fault in itself.
+	Difference *Difference
 
 	suspect setup.Suspect
 }

@@ -18,14 +18,18 @@ const Source = "the last healthy run"
 type Revert struct {
 	// Edit has no changes if data may depend on the difference. Its Revert.Unsafe then gives the safe way.
 	Edit *edit.Object
-	// Summary names the difference in a few words.
-	Summary string
+	// IsFault is set if the object cannot work with the difference. Any other may be deliberate.
+	IsFault bool
+	// These describe the difference, as in a drift.Difference.
+	Setting, Summary string
+	Words            [][]string
+	IsUnrivaled      bool
 	// Loses says what it may take back besides a mistake.
 	Loses string
 }
 
 // Reverts returns a revert for each field, taint or place in a file in which an object differs from the record. The name is
-// NAMESPACE/NAME or NAME. Those of the differences that are faults in themselves come first. The others have an [edit.Candidate].
+// NAMESPACE/NAME or NAME. Those of the differences that are faults in themselves come first.
 //
 // A difference has no revert if the record lacks its exact value.
 func (h History) Reverts(kind, name string) (out []Revert) {
@@ -39,13 +43,12 @@ func (h History) Reverts(kind, name string) (out []Revert) {
 		if !d.hasRevert() {
 			continue
 		}
-		r := Revert{Edit: h.editOf(c, d), Summary: d.summary, Loses: d.loses}
+		r := Revert{Edit: h.editOf(c, d), IsFault: d.isFault, Setting: d.setting, Summary: d.summary, Words: d.words, Loses: d.loses}
 		if d.isFault {
 			out = append(out, r)
 			continue
 		}
-		isOnly := len(all) == 1 && !d.needsError && !c.hasUnrecordedEdit()
-		r.Edit.Revert.Candidate = &edit.Candidate{Setting: d.setting, Summary: d.summary, Words: d.words, IsUnrivaled: isOnly}
+		r.IsUnrivaled = len(all) == 1 && !d.needsError && !c.hasUnrecordedEdit()
 		candidates = append(candidates, r)
 	}
 	return append(out, candidates...)
@@ -54,7 +57,7 @@ func (h History) Reverts(kind, name string) (out []Revert) {
 // A difference is what one revert takes back.
 type difference struct {
 	setting, summary string
-	words            [][]string // see [edit.Candidate]
+	words            [][]string
 	changes          []edit.Change
 	unsafe           string // see [edit.Revert]
 	loses            string

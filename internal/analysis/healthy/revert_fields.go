@@ -57,7 +57,7 @@ func scalarText(v any) string { return strings.Trim(encode(v), `"`) }
 // short numbers, and enumerated values such as Fail.
 var distinctive = lazyregexp.New(`^[a-z0-9/][\w./:@=-]{2,}$`)
 
-// distinctiveWords returns [edit.Candidate.Words] for some values, any of which identifies a difference.
+// distinctiveWords returns [Revert.Words] for some values, any of which identifies a difference.
 func distinctiveWords(values ...string) (words [][]string) {
 	for _, v := range values {
 		if distinctive().MatchString(v) && !slices.Contains([]string{"true", "false", "null"}, v) {

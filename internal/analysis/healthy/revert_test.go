@@ -59,7 +59,7 @@ func describeReverts(reverts []Revert) string {
 		if r.Edit.Revert.IsUnsafe() {
 			text = "unsafe"
 		}
-		if c := r.Edit.Revert.Candidate; c != nil && !c.IsUnrivaled {
+		if !r.IsFault && !r.IsUnrivaled {
 			text = "?" + text
 		}
 		all = append(all, text)

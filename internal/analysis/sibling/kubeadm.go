@@ -64,6 +64,16 @@ func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Di
 	return out, true
 }
 
+// OverwrittenDrifts is [Fleet.Overwritten] for a caller that knows that kubeadm writes the manifests.
+func (f Fleet) OverwrittenDrifts(p condition.Program, node string, s Stored) (drifts drift.List, compared bool) {
+	s.Elsewhere = false
+	differences, compared := f.Overwritten(p, node, s)
+	for _, d := range differences {
+		drifts = append(drifts, f.Find(p, node).driftOf(d))
+	}
+	return drifts, compared
+}
+
 // fromKubeadm returns those differences, unless there are too many for an edit.
 func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
 	if f.minor(i) == 0 {

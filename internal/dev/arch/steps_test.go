@@ -115,12 +115,9 @@ func TestOnlyChecksAndThePlannerProduceSteps(t *testing.T) {
 }
 
 func TestThePlannerKnowsAChangeOnlyAsADrift(t *testing.T) {
-	// These two compare nodes themselves: annotate to describe a suspect, and upgrade to predict what kubeadm rewrites.
-	comparing := []string{"internal/advise/annotate", "internal/advise/upgrade"}
 	for _, p := range list(t, "./internal/advise/...") {
 		for _, imported := range p.Imports {
-			isComparison := under(imported, []string{"internal/analysis/sibling", "internal/analysis/filecopy"})
-			if isComparison && !under(p.ImportPath, comparing) {
+			if under(imported, []string{"internal/analysis/sibling", "internal/analysis/filecopy"}) {
 				t.Errorf("%s imports %s; read a drift.Drift instead", p.ImportPath, imported)
 			}
 		}

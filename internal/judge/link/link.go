@@ -37,6 +37,9 @@ const (
 	RevertChange
 	// RevertTracedObject takes back the last change of an object that the problem was traced to.
 	RevertTracedObject
+	// RevertDifference takes back one difference of an API object, which may be deliberate.
+	// Its failure has all findings of the run, and no root.
+	RevertDifference
 	// RevertServiceEdit takes back the edit of a systemd service's file.
 	RevertServiceEdit
 	// RepairCredential issues or restores a credential.

@@ -87,6 +87,16 @@ var rules = map[Purpose]rule{
 				isChanged, not(isOnlyPossibleOrigin), precedesFirstSymptom(drift.JustBefore)),
 		},
 	},
+	RevertDifference: {
+		kinds: []drift.Kind{drift.ObjectDifference},
+		rows: []row{
+			named("the object cannot work with it", breaksItsObject),
+			never(isPointedTo, hasRivalAtFault),
+			named("a failure points to it", isPointedTo),
+			circumstantial("the whole object was created or deleted", isUnrivaled, isCreatedOrDeleted),
+			circumstantial("it is the only difference", isUnrivaled, not(objectHasOtherFault)),
+		},
+	},
 	RevertServiceEdit: {
 		kinds: []drift.Kind{drift.Setting},
 		rows: []row{
