@@ -98,7 +98,7 @@ func verifyNames(p *checks.Pass, t collectors.Target, byDefault *x509.Certificat
 			WithEffect("clients that connect to %s reject the certificate", phrase.Or(missing)).About(servedSubject(t)).
 			Saw(inventory.Served, "names", strings.Join(names(byDefault), ", "),
 				strings.Join(append(valid, missing...), ", "), "the kubeconfig and the kubernetes Service").
-			On(condition.APIServer, t.Node).With(condition.Server, string(condition.APIServer)).With("san", missing...)
+			On(condition.APIServer, t.Node).With(condition.Server, string(condition.APIServer)).With(condition.SAN, missing...)
 		if t.Node == "" && byDefault.VerifyHostname(inventory.InClusterName) == nil { // kubectl rejects it too
 			verified := printClusterConfig
 			verified.Command += " --tls-server-name=" + inventory.InClusterName

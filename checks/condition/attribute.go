@@ -19,6 +19,9 @@ const (
 	Address        Key = "address"         // host:port
 	Port           Key = "port"            // a TCP port that a process cannot listen on
 	Path           Key = "path"            // a file or directory
+	File           Key = "file"            // the file on a node that has the fault
+	Manifest       Key = "manifest"        // the file of a static pod
+	SAN            Key = "san"             // each name that a serving certificate lacks
 	FlagName       Key = "flag"            // a command-line flag, without dashes
 	UnknownFlag    Key = "unknown-flag"    // a flag that a program does not have, without dashes
 	InvalidFlag    Key = "invalid-flag"    // a flag whose value a program rejects
@@ -95,6 +98,9 @@ const Taker Key = "taker"
 
 // Service is the key of the Service behind a webhook or an APIService, as NAMESPACE/NAME.
 const Service Key = "service"
+
+// HoldsFilesOf is the key of each Program that keeps its files on a filesystem.
+const HoldsFilesOf Key = "holds-files-of"
 
 // Finalizer is the key of each finalizer that a deletion waits for.
 const Finalizer Key = "finalizer"

@@ -57,7 +57,7 @@ func credentialInvalid(p *checks.Pass) {
 		p.Nothing(self(p), "other checks report the faults of this node's certificates")
 	}
 	for _, f := range faults {
-		reportFault(p, node, f).With(fileKey, f.Path).With(condition.Path, f.Path)
+		reportFault(p, node, f).With(condition.File, f.Path).With(condition.Path, f.Path)
 	}
 }
 

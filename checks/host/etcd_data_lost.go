@@ -84,7 +84,7 @@ func etcdDataLost(p *checks.Pass) {
 		v := p.Critical(t, "etcd starts with an empty database, because no volumeMount in %s covers --data-dir=%s", m.Path, dir).
 			With(condition.FlagName, "data-dir").With(condition.Path, dir).
 			Saw(host.Nodes, "mounts", checks.List(m.MountPaths, 5), "", "").
-			With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).
+			With(condition.Role, string(host.Etcd)).With(condition.Manifest, m.Path).
 			OnlyRemedy(remountData(m, dir, isOnlyMember(p, n))...)
 		if len(n.Of(host.Etcd)) == 0 {
 			v.Flag(condition.StartsEmpty)
@@ -103,13 +103,13 @@ func etcdDataLost(p *checks.Pass) {
 				reportMissingData(p, m, disks.Emptied)
 			} else {
 				p.Unknown(t, unprovenStore(disks.Emptied.Path+" has no data")).
-					With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty)
+					With(condition.Role, string(host.Etcd)).With(condition.Manifest, m.Path).Flag(condition.StartsEmpty)
 			}
 			return
 		case provenance.Assumed: // no cause, but reason enough to withhold the steps that would start etcd
 			gap := collectors.Gapf(collectors.Absent, "etcd's data directory is not known, and the default, %s, has no data", disks.Emptied.Path)
 			p.Unknown(t, gap.With("find etcd's data before you start it: ktriage explain host-etcd-data-lost")).
-				With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty)
+				With(condition.Role, string(host.Etcd)).With(condition.Manifest, m.Path).Flag(condition.StartsEmpty)
 			return
 		}
 	}
@@ -230,7 +230,7 @@ func reportMissingData(p *checks.Pass, m host.Manifest, data *host.EtcdData) {
 		data.Path, checks.Span(p.Now().Sub(data.Bootstrapped))).With(condition.Path, data.Path).
 		WithEffect("etcd's %s lists no other member, so starting etcd would create an empty cluster", definition).
 		Saw(host.Storage, "kubelet.conf written", data.Bootstrapped.Format(time.RFC3339), "", "").
-		With(condition.Role, string(host.Etcd)).With(manifestKey, m.Path).Flag(condition.StartsEmpty).OnlyRemedy(findData)
+		With(condition.Role, string(host.Etcd)).With(condition.Manifest, m.Path).Flag(condition.StartsEmpty).OnlyRemedy(findData)
 	recovery := bringData
 	if recovery.Then = m.Path != ""; recovery.Then {
 		v.Remedy(holdEtcd)

@@ -66,11 +66,11 @@ func etcdFSType(p *checks.Pass) {
 		}
 		p.Critical(t, "etcd's data directory is on a read-only mount (%s)", x.Mount).About(directory).Flag(condition.Failure).
 			Saw(host.Storage, "options", "ro", "rw", "etcd writes its WAL on every change").
-			Observes(condition.DiskFailing).With(fileKey, x.Mount).OnlyRemedy(writable)
+			Observes(condition.DiskFailing).With(condition.File, x.Mount).OnlyRemedy(writable)
 	case x.ReadOnly:
 		p.Critical(t, "etcd's data directory is on a read-only file system (%s)", x.Mount).About(directory).Flag(condition.Failure).
 			Saw(host.Storage, "readOnly", "true", "false", "etcd writes its WAL on every change").
-			Observes(condition.DiskFailing).With(fileKey, x.Mount).Remedy(remount...)
+			Observes(condition.DiskFailing).With(condition.File, x.Mount).Remedy(remount...)
 	case slices.Contains(networkFS, x.Type):
 		p.Warn(t, "etcd's data directory is on a network file system (%s at %s)", x.Type, x.Mount).About(directory).
 			Saw(host.Storage, "type", x.Type, "", "etcd hardware guide").Observes(condition.DiskRemote)

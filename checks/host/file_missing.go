@@ -57,7 +57,7 @@ func fileMissing(p *checks.Pass) {
 		}
 		noteOtherFiles(v, others)
 		x := program.Of(g.Node, r)
-		v.Saw(host.Named, "missing", e.File.Path, "", "").With(condition.Role, string(r)).With(condition.MissingFile, e.File.Path).With(manifestKey, x.Manifest.Path)
+		v.Saw(host.Named, "missing", e.File.Path, "", "").With(condition.Role, string(r)).With(condition.MissingFile, e.File.Path).With(condition.Manifest, x.Manifest.Path)
 		for _, other := range edges {
 			if other.Held() && other != e {
 				graph.MarkStale(v, other.Stale)

@@ -81,7 +81,7 @@ func flagRefused(p *checks.Pass) {
 			why.Diagnosis = ""
 		}
 		v := p.Critical(t, "%s", phrase.Explain("cannot start", cmp.Or(why.Diagnosis, "it rejects its flags"))).Quote(reason.Verbatim(strings.TrimPrefix(line, "Error: "))).
-			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(manifestKey, x.Manifest.Path).
+			Saw(host.Ends, "log", tail.Path, "", "").With(condition.Role, string(r)).With(condition.Manifest, x.Manifest.Path).
 			With(why.Setting())
 		if why.Kind == condition.ConfigInvalid {
 			why.Annotate(v)

@@ -60,6 +60,6 @@ func inodes(p *checks.Pass) {
 			Record(host.Storage, checks.Measurement{
 				Field: "freeInodes", Value: checks.RatioOf(left), Limit: checks.RatioOf(limit), Floor: true, Source: "node-mixin NodeFilesystemAlmostOutOfFiles",
 			}).
-			Mark(f.marks...).With(fileKey, d.Mount).With(condition.Role, users(d)...)
+			Mark(f.marks...).With(condition.File, d.Mount).With(condition.Role, users(d)...)
 	}
 }

@@ -86,5 +86,5 @@ func judgeKubeconfig(p *checks.Pass, f host.File, started time.Time) {
 	v.Saw(host.Named, "modified", f.Modified.Format(time.RFC3339), "", "").
 		Saw(host.Nodes, "started", started.UTC().Format(time.RFC3339), "", "").
 		Saw(inventory.Files, "notAfter", disk.Files[i].Cert.NotAfter.UTC().Format(time.RFC3339), "", "").
-		With(condition.Role, string(f.Role)).With(fileKey, f.Path)
+		With(condition.Role, string(f.Role)).With(condition.File, f.Path)
 }

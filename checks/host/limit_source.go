@@ -71,7 +71,7 @@ func (l limitSource) advise(v *checks.Verdict) {
 	case l.Source == program.InManifest:
 		step.Title, step.Command, step.Effect = step.Title+" in the manifest", "vi {etc manifests/{name}.yaml}", effect.EditManifest
 	case l.Name != "":
-		v.With(fileKey, l.File)
+		v.With(condition.File, l.File)
 		step.Title, step.Cost.Confined = step.Title+" in {file}", true
 		step.Command = "vi {file} && systemctl daemon-reload" // systemd applies the limit to the running service
 	case l.isOutside:

@@ -66,7 +66,7 @@ func manifestBroken(p *checks.Pass) {
 		case broken != "":
 			v := p.Critical(t, "invalid static pod manifest %s: %s", m.Path, broken).About(onNode(p, condition.RefHost, "")).
 				Saw(host.Nodes, "manifest", broken, "", "").
-				With(condition.Role, cmp.Or(string(m.Role), string(condition.Workload))).With(manifestKey, m.Path)
+				With(condition.Role, cmp.Or(string(m.Role), string(condition.Workload))).With(condition.Manifest, m.Path)
 			if own, _ := n.Manifest(m.Role); own.Path == m.Path && m.Broken != "" {
 				v.Remedy(putBackCopies(v, n, m.Role)...)
 			}
@@ -74,7 +74,7 @@ func manifestBroken(p *checks.Pass) {
 			p.Warn(t, "%s references %s", m.Path, m.References).About(onNode(p, condition.RefHost, "")).
 				WithEffect("kubelets from 1.34 reject such a static pod").
 				Saw(host.Nodes, "kubelet version", cmp.Or(n.KubeletVersion, "unknown"), "", "").
-				Observes(condition.Hazard).With(manifestKey, m.Path)
+				Observes(condition.Hazard).With(condition.Manifest, m.Path)
 		default:
 			p.OK(t, "%s is valid", m.Path).Saw(host.Nodes, "manifest", m.Path, "", "")
 		}

@@ -106,7 +106,7 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 	v := p.Warn(placeNamed(p, program), "the static pod manifest %s has a duplicate, since %s defines the same pod", name, checks.List(copies, 3)).
 		About(onNode(p, condition.RefHost, "")).Note(checks.NoteReason, "%s", state).
 		SawAmount(host.Nodes, "manifests", checks.CountOf(len(ms)), checks.CountOf(1), "the kubelet reads every file without a leading dot").
-		With(condition.Role, program).With(manifestKey, original.Path).With(fileKey, copies...).Remedy(remedies...)
+		With(condition.Role, program).With(condition.Manifest, original.Path).With(condition.File, copies...).Remedy(remedies...)
 	if isFailing {
 		v.Flag(condition.Fatal)
 	}

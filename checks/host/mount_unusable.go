@@ -62,9 +62,9 @@ func mountUnusable(p *checks.Pass) {
 	fail := func(x host.Place, format string) *checks.Verdict {
 		usable = false
 		v := p.Critical(placeNamed(p, "mount"+x.Mount), format, x.Mount, x.What).About(onNode(p, condition.RefFile, x.Path)).
-			WithEffect("pods cannot start on this node").Flag(condition.Failure).Flag(function.StartPods.Stopped()).With(fileKey, x.Mount)
+			WithEffect("pods cannot start on this node").Flag(condition.Failure).Flag(function.StartPods.Stopped()).With(condition.File, x.Mount)
 		if x.ReadOnly && slices.ContainsFunc(needed, func(y host.Place) bool { return y.Mount == x.Mount && y.What == host.RuntimePlace }) {
-			v.With("holds-files-of", string(condition.Runtime))
+			v.With(condition.HoldsFilesOf, string(condition.Runtime))
 		}
 		return v
 	}

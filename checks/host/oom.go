@@ -121,7 +121,7 @@ func reportKills(p *checks.Pass, n host.Node, x program.Program, kills []host.Ki
 	if last.Machine {
 		v.Flag(condition.NodeMemory)
 	}
-	return timeline.Date(v, history).With(condition.Role, string(r)).With(manifestKey, manifest)
+	return timeline.Date(v, history).With(condition.Role, string(r)).With(condition.Manifest, manifest)
 }
 
 // killHistory dates the kills, oldest first. Those of one crash loop are one episode. A

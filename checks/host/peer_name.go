@@ -52,7 +52,7 @@ func wrongPeerName(p *checks.Pass, t collectors.Target, cert *host.File) bool {
 	v := p.Critical(t, "peer certificate %s is not valid for this member's address %s", cert.Path, name).About(processOf(p, host.Etcd)).
 		WithEffect("the other members reject the certificate").
 		Note(checks.NoteReason, "the certificate was issued to %s, for %s", chain[0].Subject.CommonName, checks.List(valid, 5)).
-		Observes(condition.CertNameMismatch).With(condition.Role, string(host.Etcd)).With(fileKey, cert.Path).
+		Observes(condition.CertNameMismatch).With(condition.Role, string(host.Etcd)).With(condition.File, cert.Path).
 		OnlyRemedy(checks.Remedy{Title: "show the certificate's names", Command: `openssl x509 -in {file} -noout -subject -ext subjectAltName`, Risk: checks.ReadOnly, Where: effect.Node})
 	if cert.Path == "/etc/kubernetes/pki/etcd/peer.crt" {
 		v.Remedy(reissuePeer(name))

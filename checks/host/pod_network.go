@@ -96,7 +96,7 @@ func podNetwork(p *checks.Pass) {
 			p.Warn(placeNamed(p, "ipam"), "pod addresses have leaked, as %s holds %s but the node has %s",
 				dir, checks.Count(n, "reservation"), checks.Count(pods.Veths, "pod interface")).
 				SawAmount(host.Connections, "reservations without a pod", checks.CountOf(n-pods.Veths), checks.CountOf(leakWarn), "a quarter of a /24").
-				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(fileKey, dir).OnlyRemedy(releaseAddresses(dir))
+				About(onNode(p, condition.RefHost, "")).Observes(condition.PodIPsLeaked).With(condition.File, dir).OnlyRemedy(releaseAddresses(dir))
 		}
 	}
 	switch {
@@ -112,7 +112,7 @@ func suspectCNI(p *checks.Pass, f *host.CNIConfig) {
 	s := setup.Suspect{Setting: f.Path, Serves: []condition.Kind{condition.StartPodsFails}, Words: [][]string{{"CNI"}, {"cni"}, {"failed to setup network for sandbox"}}}
 	v := p.Info(placeNamed(p, "cni"), "the CNI configuration %s %s", f.Path, f.Flaw).About(onNode(p, condition.RefHost, "")).
 		Note(checks.NoteTime, "the file was modified %s ago", checks.Span(max(p.Now().Sub(f.Modified), time.Second)))
-	s.Mark(v).On(condition.Runtime, nodeName(p)).With(fileKey, f.Path).With(addon.NetworkAgent, strings.Fields(f.Agents)...)
+	s.Mark(v).On(condition.Runtime, nodeName(p)).With(condition.File, f.Path).With(addon.NetworkAgent, strings.Fields(f.Agents)...)
 	remove := checks.Remedy{
 		Title: "move {file} aside, so that the runtime loads the next file", Unless: "the cluster is meant to use the network plugin of that file",
 		Command: "mv -n {file} {file}.disabled", Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,
@@ -183,5 +183,5 @@ func turnedOff(p *checks.Pass, s host.Sysctl, harm sysctlHarm) {
 		fix.Unless, fix.Risk = unless, checks.Disruptive
 	}
 	p.Warn(placeNamed(p, s.Name), "%s (%s)", harm.cause, why).WithEffect("%s", harm.effect).About(onNode(p, condition.RefHost, "")).
-		Flag(condition.Failure).With(fileKey, s.File).OnlyRemedy(fix)
+		Flag(condition.Failure).With(condition.File, s.File).OnlyRemedy(fix)
 }

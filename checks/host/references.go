@@ -43,14 +43,14 @@ func judge(p *checks.Pass, t collectors.Target, e *graph.Edge) *checks.Verdict {
 		}
 		v := p.Warn(t, "would not survive a restart: %s", e.Detail).About(processOf(p, f.Role))
 		markSettings(noteReasons(v, e), e).Note(checks.NoteCaveat, "%s still uses what it loaded %s", f.Role, when).
-			Observes(condition.Hazard).With(fileKey, f.Path)
+			Observes(condition.Hazard).With(condition.File, f.Path)
 		if e.Held() {
 			graph.MarkStale(v.OnlyRemedy(listDirectory, restoreFirst(f.Role)), f)
 		}
 		return v
 	default:
 		v := p.Critical(t, "%s", e.Detail).About(processOf(p, e.Program))
-		return markSettings(noteReasons(v, e), e).With(fileKey, e.File.Path)
+		return markSettings(noteReasons(v, e), e).With(condition.File, e.File.Path)
 	}
 	return nil
 }

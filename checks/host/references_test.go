@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/checktest"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/graph"
 )
 
@@ -59,7 +60,7 @@ func TestTheRepairOfAFileLosesNothing(t *testing.T) {
 				case r.Command != "":
 					got = append(got, r.Command)
 				default:
-					got = append(got, strings.Join(strings.Fields(strings.ReplaceAll(r.Title, "{file}", f.Values(fileKey)[0]))[:2], " "))
+					got = append(got, strings.Join(strings.Fields(strings.ReplaceAll(r.Title, "{file}", f.Values(condition.File)[0]))[:2], " "))
 				}
 			}
 		}

@@ -91,7 +91,7 @@ func signingKeyChanged(p *checks.Pass) {
 		Note(checks.NoteTime, "the key was modified %s ago", checks.Span(p.Now().Sub(keys.Modified))).
 		Saw(host.Tokens, "trusted keys", checks.List(keys.Trusted, 3), "", "").
 		Saw(host.Tokens, "keys of tokens", checks.List(slices.Sorted(maps.Keys(keys.Pods)), 3), "", "").
-		Observes(kind).With(condition.Role, string(host.APIServer)).With(fileKey, keys.File)
+		Observes(kind).With(condition.Role, string(host.APIServer)).With(condition.File, keys.File)
 	// If only the public key was replaced, new tokens are rejected too, and a restart stops the pods that still work.
 	files, _ := checks.One(p, host.Named)
 	private, _ := files.Of(host.APIServer, "service-account-signing-key-file")

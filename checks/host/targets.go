@@ -9,8 +9,6 @@ import (
 
 // Attributes of a finding that its remedies use as {file}, {manifest} and so on.
 const (
-	fileKey     condition.Key = "file"
-	manifestKey condition.Key = "manifest"
 	pidKey      condition.Key = "process-id"
 	snapshotKey condition.Key = "snapshot"
 	urlKey      condition.Key = "url"

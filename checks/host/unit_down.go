@@ -50,7 +50,7 @@ func explainByFlaw(p *checks.Pass, v *checks.Verdict, u host.Unit, outcome syste
 		return false
 	}
 	v.WithCause("not running, because systemd cannot start %s: %s, in %s", u.Name, oneLine(u.Flaw.Text), u.Flaw.File).
-		Blames(condition.ConfigInvalid).Flag(condition.Failure).With("file", u.Flaw.File).Observation.Says = condition.NamesCause
+		Blames(condition.ConfigInvalid).Flag(condition.Failure).With(condition.File, u.Flaw.File).Observation.Says = condition.NamesCause
 	repair := checks.Remedy{
 		Title: "correct that setting in {file}, and start {unit}", Command: "vi {file} && systemctl daemon-reload && systemctl restart {unit}",
 		Risk: checks.Disruptive, Where: effect.Node, Effect: effect.StartPods,

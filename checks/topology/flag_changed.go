@@ -59,7 +59,7 @@ func OfChange(x drift.Drift, now time.Time) (checks.Finding, bool) {
 	} else {
 		s.Mark(v)
 	}
-	v.On(x.Program(), v.Target.Node).With("file", x.File).With(condition.Component, string(x.Program())).OnlyRemedy()
+	v.On(x.Program(), v.Target.Node).With(condition.File, x.File).With(condition.Component, string(x.Program())).OnlyRemedy()
 	v.Attach(x) // the planner writes its undo
 	if x.Aspect.IsOfService() {
 		v.Flag(setup.OfService)

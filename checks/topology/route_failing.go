@@ -121,7 +121,7 @@ func reportFault(p *checks.Pass, m routeMap, f routeFault) {
 		t.Name += "/kubeconfig"
 		v = p.Warn(t, "has the server %s, where every connection %s", first.Addr, stage(first.Failure)).
 			SaidOf(condition.Ref{Kind: condition.RefFile, Name: first.File, Node: f.node}).Note(checks.NoteDetail, "%s", answer(m.ready())).
-			Observes(condition.EndpointWrong).With("file", first.File).OnlyRemedy(
+			Observes(condition.EndpointWrong).With(condition.File, first.File).OnlyRemedy(
 			checks.Remedy{Title: "compare the kubeconfigs' servers", Command: "grep server: {etc *.conf}", Risk: checks.ReadOnly, Where: effect.Node},
 			checks.Remedy{Title: "correct the server in {file}, and restart the component that uses it", Risk: checks.Disruptive, Where: effect.Node})
 	}

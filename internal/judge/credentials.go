@@ -73,7 +73,7 @@ func (r Result) clusterOf(n *pki.Node, nodes []*pki.Node) pki.Cluster {
 		}
 		_, on := diagnose.Locate(f)
 		if f.Observation.Kind == c.CertNameMismatch && (on == n.Name || r.isOfBalancer(f, nodes)) {
-			cluster.Wanted = append(cluster.Wanted, f.Values("san")...)
+			cluster.Wanted = append(cluster.Wanted, f.Values(c.SAN)...)
 		}
 	}
 	return cluster
@@ -85,7 +85,7 @@ func (r Result) isOfBalancer(f checks.Finding, nodes []*pki.Node) bool {
 	isOfNode := func(name string) bool {
 		return slices.ContainsFunc(nodes, func(n *pki.Node) bool { return n.Name == name || n.IsLocal(name) })
 	}
-	if _, on := diagnose.Locate(f); on != "" || slices.ContainsFunc(f.Values("san"), isOfNode) {
+	if _, on := diagnose.Locate(f); on != "" || slices.ContainsFunc(f.Values(c.SAN), isOfNode) {
 		return false
 	}
 	return slices.ContainsFunc(r.Viewpoints(), func(view *collectors.Snapshot) bool {

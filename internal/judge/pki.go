@@ -36,7 +36,7 @@ func (r Result) gradeLostEndpoint(f *checks.Finding) {
 		return
 	}
 	servers := pki.Servers(r.KubeadmNodes())
-	lacking := slices.DeleteFunc(slices.Clone(servers), func(n *pki.Node) bool { return !slices.Contains(f.Values("san"), n.LostEndpoint()) })
+	lacking := slices.DeleteFunc(slices.Clone(servers), func(n *pki.Node) bool { return !slices.Contains(f.Values(c.SAN), n.LostEndpoint()) })
 	switch {
 	case len(lacking) == 0:
 	case len(lacking) >= max(len(servers), len(r.Entities().Of(collectors.APIServer))):

@@ -42,7 +42,7 @@ func IsConnectionFault(f checks.Finding) bool {
 func StrayServer(f checks.Finding, of Subject, views []*collectors.Snapshot) []checks.Remedy {
 	for _, role := range []host.Role{host.Controllers, host.Scheduler} {
 		k, found := findKubeconfig(role, of.Node, views)
-		isAboutIt := of.Component == string(role) || slices.Contains(f.Values("file"), k.path())
+		isAboutIt := of.Component == string(role) || slices.Contains(f.Values(condition.File), k.path())
 		if found && isAboutIt && IsConnectionFault(f) && k.namesOtherMachine() {
 			return k.useLocalServer("the API server of the same node")
 		}

@@ -51,7 +51,7 @@ func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Findi
 	}
 	for _, f := range all {
 		if store == "" && f.Has(condition.StartsEmpty) {
-			e.StartsEmpty, e.NoManifest, e.DataDirAssumed = f.Target.Node, len(f.Values("manifest")) == 0, f.Status == checks.Unknown
+			e.StartsEmpty, e.NoManifest, e.DataDirAssumed = f.Target.Node, len(f.Values(condition.Manifest)) == 0, f.Status == checks.Unknown
 		}
 	}
 	if store == "" { // the facts are about the main etcd

@@ -35,7 +35,7 @@ func nameEditedFiles(r result) result {
 		v := r.Findings[root].Revise()
 		v.Marks = slices.Clone(v.Marks)
 		v.Attach(setup.EditedFile{Path: edits[i].File})
-		v.With("file", edited.Values("file")...)
+		v.With(c.File, edited.Values(c.File)...)
 		v.With(impact.Unit, edited.Values(impact.Unit)...)
 	}
 	return r

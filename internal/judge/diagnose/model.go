@@ -31,7 +31,7 @@ func model() []section {
 				"the process cannot write or open files", total, noSpace),
 			row(kinds{c.DiskFull}, kinds{c.DataCorrupt}, hosted, "a full disk tears the WAL, and etcd needs free space to repair it",
 				total, showing(c.Fatal)),
-			row(kinds{c.DiskFailing}, kinds{c.RuntimeDown}, node, "the runtime cannot write its files", causeHas("holds-files-of", string(c.Runtime))),
+			row(kinds{c.DiskFailing}, kinds{c.RuntimeDown}, node, "the runtime cannot write its files", causeHas(c.HoldsFilesOf, string(c.Runtime))),
 			chain([]kinds{startupFailures, {c.FatalError}, {c.ProcessDown}, {c.ProcessUnhealthy, c.ProcessRestarting},
 				{c.PodFailing}}, same, "the process fails because of it", deadly, sometimes),
 			row(kinds{c.ManifestDuplicate, c.ManifestInvalid}, with(restarts, c.ConfigNotApplied), same,

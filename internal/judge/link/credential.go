@@ -79,7 +79,7 @@ func NamesCredential(f checks.Finding, d drift.Drift) bool {
 	if node = cmp.Or(node, f.Viewpoint); node != "" && !d.IsOn(node) {
 		return false
 	}
-	files := slices.Concat(f.Values(condition.Path), f.Values(condition.MissingFile), f.Values("file"))
+	files := slices.Concat(f.Values(condition.Path), f.Values(condition.MissingFile), f.Values(condition.File))
 	return slices.ContainsFunc(files, func(file string) bool { return slices.Contains(d.Fault.Files, file) })
 }
 

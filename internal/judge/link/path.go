@@ -129,7 +129,7 @@ func (x *pair) hasWorkedSince() bool {
 
 // FileOf returns the file of a setting, or else the setting itself, which may be a path.
 func FileOf(setting drift.Drift) string {
-	return cmp.Or(cmp.Or(setting.Finding.Values("file")...), setting.Setting)
+	return cmp.Or(cmp.Or(setting.Finding.Values(c.File)...), setting.Setting)
 }
 
 // rootDiagnosesFile holds if the drift is a whole file, and a measurement says what is wrong with it.

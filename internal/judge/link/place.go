@@ -71,5 +71,5 @@ func rootNamesAnotherFile(x *pair) bool {
 	root := x.failure.Root
 	units := x.drift.Finding.Values(impact.Unit)
 	isAnotherUnit := func(unit string) bool { return !slices.Contains(units, unit) }
-	return len(root.Values("file")) > 0 || slices.ContainsFunc(root.Values(impact.Unit), isAnotherUnit)
+	return len(root.Values(condition.File)) > 0 || slices.ContainsFunc(root.Values(impact.Unit), isAnotherUnit)
 }
