@@ -32,7 +32,7 @@ func (ps *proposals) rejectUnprovenReverts(x situation.Situation) {
 	differences := append(drift.OfObjects(x.Finding), drift.OfObjects(x.Findings...)...)
 	isUnproven := func(r checks.Remedy) bool {
 		d, found := differences.RevertedBy(r)
-		return found && !isProven(d, x.Findings)
+		return revertsObject(r) && (!found || !isProven(d, x.Findings))
 	}
 	first := slices.IndexFunc(ps.remedies(), isUnproven)
 	if first < 0 {
@@ -45,8 +45,7 @@ func (ps *proposals) rejectUnprovenReverts(x situation.Situation) {
 	}
 	grounds := rejected.Grounds
 	grounds.Evidence = "the object has changed, and no evidence says which change is the mistake"
-	d, _ := differences.RevertedBy(rejected.Remedy)
-	examine := examineDifferences(d.Target, differences.Of(d), x.Finding.Check)
+	examine := examineDifferences(rejected.Remedy.Action.(*edit.Object), differences, x.Finding.Check)
 	ps.kept = slices.Insert(ps.kept, first, advice.Proposal{Remedy: examine, Grounds: grounds})
 }
 
@@ -64,7 +63,7 @@ func isProven(d drift.Drift, findings []checks.Finding) bool {
 // It names the differences that one check has found.
 func examineDifferences(o *edit.Object, differences drift.List, check checks.ID) checks.Remedy {
 	var names []string
-	for _, d := range differences {
+	for _, d := range differences.In(o) {
 		if d.Finding.Check == check && d.Difference != nil && !slices.Contains(names, d.Difference.Summary) {
 			names = append(names, d.Difference.Summary)
 		}

@@ -74,9 +74,9 @@ func (d Drift) IsOf(object condition.Ref) bool {
 	return isOfKind && d.Target.Namespace == object.Namespace && d.Target.Name == object.Name
 }
 
-// Of returns the differences that are in the same object as d.
-func (l List) Of(d Drift) List {
-	object := condition.Ref{Kind: condition.RefKind(d.Target.Resource), Namespace: d.Target.Namespace, Name: d.Target.Name}
+// In returns the differences in the object of an edit.
+func (l List) In(o *edit.Object) List {
+	object := condition.Ref{Kind: condition.RefKind(o.Resource), Namespace: o.Namespace, Name: o.Name}
 	return slices.DeleteFunc(slices.Clone(l), func(other Drift) bool { return !other.IsOf(object) })
 }
 

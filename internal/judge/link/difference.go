@@ -22,7 +22,7 @@ func isPointedTo(x *pair) bool { return x.failure.pointsTo(x.drift) }
 
 // hasRivalAtFault reports whether the same finding has another difference of the object with evidence against it.
 func hasRivalAtFault(x *pair) bool {
-	for _, other := range drift.OfObjects(*x.drift.Finding).Of(x.drift) {
+	for _, other := range drift.OfObjects(*x.drift.Finding).In(x.drift.Target) {
 		if other.Difference != x.drift.Difference && x.failure.pointsTo(other) {
 			return true
 		}
@@ -33,7 +33,7 @@ func hasRivalAtFault(x *pair) bool {
 // objectHasOtherFault reports whether the failure points to anything in the object.
 func objectHasOtherFault(x *pair) bool {
 	blamesFields := func(f checks.Finding) bool { return len(fieldsBlamedBy(f, x.drift)) > 0 }
-	differences := drift.OfObjects(x.failure.Findings...).Of(x.drift)
+	differences := drift.OfObjects(x.failure.Findings...).In(x.drift.Target)
 	return slices.ContainsFunc(x.failure.Findings, blamesFields) || slices.ContainsFunc(differences, x.failure.pointsTo)
 }
 
