@@ -30,11 +30,3 @@ func (w When) Valid() bool { return clauses[w] != "" }
 
 // Clause returns the condition as it follows "if".
 func (w When) Clause() string { return clauses[w] }
-
-// Qualify puts the condition before a remedy's title.
-func (w When) Qualify(title string) string {
-	if w == "" {
-		return title
-	}
-	return "if " + clauses[w] + ", " + title
-}

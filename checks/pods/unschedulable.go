@@ -126,7 +126,7 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 	waits := autoscaler.For(p, head.Example)
 	grace := placementGrace(p, head)
 	explain(p, groups)
-	reserved := nodesIn(exampleOf(p, head).Said.Reasons) - nodesIn(groups[0].Reasons)
+	reserved := pending.NodesIn(exampleOf(p, head).Said.Reasons) - pending.NodesIn(groups[0].Reasons)
 	behind := blockerOf(p, groups[0])
 	blocked := obstaclesOf(p, groups[0], behind)
 	v := blocked.annotate(p.Warn(target, "%s: %s", been(head, "unschedulable"), blocked.cause).About(severalPods))
@@ -213,13 +213,6 @@ func sortByImpact(p *checks.Pass, groups []pods.Group) {
 		}
 	}
 	copy(groups, slices.Concat(own, earlier, waiting))
-}
-
-func nodesIn(reasons []pods.Reason) (n int) {
-	for _, r := range reasons {
-		n += r.Nodes
-	}
-	return n
 }
 
 func waitersOf(g pods.Group) impact.Waiters {

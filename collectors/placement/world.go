@@ -327,15 +327,6 @@ func keep[O any, P interface {
 	return append(to, p)
 }
 
-// Find returns the pod of that namespace and name, or nil.
-func (w World) Find(namespace, name string) *corev1.Pod {
-	i := slices.IndexFunc(w.Pods, func(p *corev1.Pod) bool { return p.Name == name && p.Namespace == namespace })
-	if i < 0 {
-		return nil
-	}
-	return w.Pods[i]
-}
-
 // Configured names the files by which the schedulers of a snapshot were told of
 // profiles, where the schedulers do not say what these are, and why they do not.
 func Configured(s *collectors.Snapshot) ([]string, *collectors.Gap) {

@@ -87,14 +87,4 @@ func converts(o *objects.CustomResourceDefinition) bool {
 	return len(versions) > 1
 }
 
-// Find returns the converter of a definition.
-func (c Converted) Find(crd string) (Converter, bool) {
-	for _, x := range c.By {
-		if slices.Contains(x.CRDs, crd) {
-			return x, true
-		}
-	}
-	return Converter{}, false
-}
-
 func itoa(n int32) string { return strconv.Itoa(int(n)) }

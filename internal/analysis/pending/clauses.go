@@ -151,7 +151,7 @@ func Rejections(w pods.Waiter, reasons []pods.Reason, nodes []*corev1.Node) stri
 		all := pool{max(w.Said.Nodes, first.Nodes), "node"}
 		return all.describe([]rejection{{all.size, []string{first.Text}}}) + "; " + first.Detail
 	}
-	controlPlane := nodesIn(w.Said.Reasons) - nodesIn(reasons) // Explain takes them out of the count of other taints
+	controlPlane := NodesIn(w.Said.Reasons) - NodesIn(reasons) // Explain takes them out of the count of other taints
 	unselected := 0
 	for _, r := range reasons {
 		switch {
@@ -181,16 +181,17 @@ func Rejections(w pods.Waiter, reasons []pods.Reason, nodes []*corev1.Node) stri
 		}
 	}
 	text := p.describe(rejections)
-	if p.size > 0 && len(rejections) > 1 && nodesIn(relevant) > p.size && rejections[0].nodes < p.size {
+	if p.size > 0 && len(rejections) > 1 && NodesIn(relevant) > p.size && rejections[0].nodes < p.size {
 		text += " (a node can have several reasons)"
 	}
-	if n := nodesIn(relevant); n > 0 && n < p.size {
+	if n := NodesIn(relevant); n > 0 && n < p.size {
 		text += ", and the scheduler does not say why it ruled out the rest"
 	}
 	return strings.Join(append([]string{text}, details...), "; ")
 }
 
-func nodesIn(reasons []pods.Reason) (n int) {
+// NodesIn returns how many nodes the reasons count in all.
+func NodesIn(reasons []pods.Reason) (n int) {
 	for _, r := range reasons {
 		n += r.Nodes
 	}
@@ -199,11 +200,7 @@ func nodesIn(reasons []pods.Reason) (n int) {
 
 // amount returns a resource in the unit of [fit.Quantity].
 func amount(list corev1.ResourceList, name corev1.ResourceName) int64 {
-	q := list[name]
-	if name == corev1.ResourceCPU {
-		return q.MilliValue()
-	}
-	return q.Value()
+	return fit.Amount(name, list[name])
 }
 
 // largest returns the most of a resource that any node can allocate.

@@ -17,7 +17,7 @@ import (
 func (p *admitted) requests(short fit.Shortage) (found []origin.Origin) {
 	name := corev1.ResourceName(short.Name)
 	overhead := p.Spec.Overhead[name]
-	total := amount(name, overhead)
+	total := fit.Amount(name, overhead)
 	for _, c := range containers(&p.Spec) {
 		total += p.added(c, name)
 	}
@@ -43,17 +43,9 @@ func (p *admitted) requests(short fit.Shortage) (found []origin.Origin) {
 	return found
 }
 
-// amount converts to the units of fit.Shortage.
-func amount(name corev1.ResourceName, q resource.Quantity) int64 {
-	if name == corev1.ResourceCPU {
-		return q.MilliValue()
-	}
-	return q.Value()
-}
-
 // added returns how much of a container's request is known not to be the author's.
 func (p *admitted) added(c corev1.Container, name corev1.ResourceName) int64 {
-	request := amount(name, c.Resources.Requests[name])
+	request := fit.Amount(name, c.Resources.Requests[name])
 	if p.defaulted(c, name) {
 		return request
 	}
@@ -65,7 +57,7 @@ func (p *admitted) added(c corev1.Container, name corev1.ResourceName) int64 {
 	if !ok {
 		q = written.Limits[name] // a pod's request defaults to its limit
 	}
-	return max(0, request-amount(name, q))
+	return max(0, request-fit.Amount(name, q))
 }
 
 // defaulted reads "LimitRanger plugin set: cpu, memory request for container app; cpu limit for init container db".

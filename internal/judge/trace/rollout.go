@@ -114,7 +114,7 @@ func changedConstraint(f fit.Failure, from, to *corev1.PodSpec) string {
 				s.Containers[i].Resources.Requests = corev1.ResourceList{name: c.Resources.Limits[name]}
 			}
 		}
-		return amount(name, resourcehelper.PodRequests(&corev1.Pod{Spec: *s}, resourcehelper.PodResourcesOptions{})[name])
+		return fit.Amount(name, resourcehelper.PodRequests(&corev1.Pod{Spec: *s}, resourcehelper.PodResourcesOptions{})[name])
 	}
 	switch {
 	case f.Resource != nil && request(to) > request(from) && request(to)-request(from) >= f.Resource.ShortBy:

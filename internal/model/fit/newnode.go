@@ -34,7 +34,7 @@ func (s *search) byNewNode(begin variant) {
 			continue
 		}
 		allocatable[name] = q
-		shape.Allocatable[string(name)] = units(name, q)
+		shape.Allocatable[string(name)] = Amount(name, q)
 	}
 	c := begin.model.cycle(begin.pod)
 	devices = devices || len(c.claims.toBe) > 0 || c.claims.special != nil

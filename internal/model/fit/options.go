@@ -268,7 +268,7 @@ func lower(pod *v1.Pod, name v1.ResourceName, most int64) (*v1.Pod, []cut) {
 	var cuts []cut
 	total := func() int64 {
 		q := resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{})[name]
-		return units(name, q)
+		return Amount(name, q)
 	}
 	for range 2 * (1 + len(p.Spec.Containers) + len(p.Spec.InitContainers)) {
 		over := total() - most
@@ -276,15 +276,15 @@ func lower(pod *v1.Pod, name v1.ResourceName, most int64) (*v1.Pod, []cut) {
 			return p, cuts
 		}
 		if r := p.Spec.Resources; r != nil {
-			if q, ok := r.Requests[name]; ok && units(name, q) > 0 {
-				from := units(name, q)
+			if q, ok := r.Requests[name]; ok && Amount(name, q) > 0 {
+				from := Amount(name, q)
 				cuts = append(cuts, cut{"", from, max(0, from-over)})
 				apply(p, name, cuts[len(cuts)-1:])
 				// The containers may not ask for more than the pod.
 				bare := p.DeepCopy()
 				bare.Spec.Resources = nil
 				inner := resourcehelper.PodRequests(bare, resourcehelper.PodResourcesOptions{})[name]
-				if units(name, inner) <= max(0, from-over) {
+				if Amount(name, inner) <= max(0, from-over) {
 					continue
 				}
 				if _, more := lower(bare, name, max(0, from-over)); more != nil {
@@ -299,14 +299,14 @@ func lower(pod *v1.Pod, name v1.ResourceName, most int64) (*v1.Pod, []cut) {
 		best, without := "", int64(-1)
 		for _, c := range all(p) {
 			q := c.Resources.Requests[name]
-			have := units(name, q)
+			have := Amount(name, q)
 			if have <= 0 {
 				continue
 			}
 			trial := p.DeepCopy()
 			apply(trial, name, []cut{{c.Name, have, max(0, have-over)}})
 			q = resourcehelper.PodRequests(trial, resourcehelper.PodResourcesOptions{})[name]
-			gain := total() - units(name, q)
+			gain := total() - Amount(name, q)
 			if gain > without || gain == without && best == "" {
 				best, without = c.Name, gain
 			}
@@ -317,7 +317,7 @@ func lower(pod *v1.Pod, name v1.ResourceName, most int64) (*v1.Pod, []cut) {
 		for _, c := range all(p) {
 			if c.Name == best {
 				q := c.Resources.Requests[name]
-				from := units(name, q)
+				from := Amount(name, q)
 				if without == 0 && over > from {
 					return nil, nil
 				}
@@ -340,8 +340,8 @@ func all(p *v1.Pod) []*v1.Container {
 	return out
 }
 
-// units is an amount as the scheduler counts it.
-func units(name v1.ResourceName, q resource.Quantity) int64 {
+// Amount returns a quantity as the scheduler counts it: CPU in millicores, and everything else in whole units.
+func Amount(name v1.ResourceName, q resource.Quantity) int64 {
 	if name == v1.ResourceCPU {
 		return q.MilliValue()
 	}
