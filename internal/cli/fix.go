@@ -18,9 +18,9 @@ func (a *app) fix() *cobra.Command {
 		Use:   "fix [FILE...]",
 		Short: "Repair a problem and say whether it is gone, or run a recipe",
 		Long: `On a terminal, diagnose the cluster, show the first problem and its plan, ask,
-apply it and diagnose again. It ends with "fixed", "not fixed" or "cannot tell",
-and offers the next problem. Without a terminal, with --yes or with files, it
-only lists the steps of each problem.
+apply it and test the work that had stopped. It ends with "fixed", "improved",
+"not fixed" or "cannot tell", and offers the next problem. Without a terminal,
+with --yes or with files, it only lists the steps of each problem.
 
 --problem does the same for one problem of a report. With --yes, it applies
 only the plan that the report described, and never chooses between plans.
@@ -33,8 +33,8 @@ The commands edit a file on a node or an API object: they show the diff, ask,
 verify the result and restore the previous content if it fails.
 
 Exit codes: 0 fixed, done or nothing to do, 2 a critical problem is left,
-3 cannot tell, 4 refused with nothing changed, 5 not fixed or stopped partway,
-64 usage error.`,
+3 cannot tell, 4 refused with nothing changed, 5 not fixed, only improved or
+stopped partway, 64 usage error.`,
 		Example: `  ktriage fix
   ktriage fix --problem 1c0ffee5-4f2a9c-9e1b7a03c4d2
   ktriage fix etcd-defrag

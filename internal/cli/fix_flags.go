@@ -34,7 +34,7 @@ func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
 	fs.StringVar(&f.problem, "problem", "", "repair only the problem with this `ID`, as a report prints it")
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted plan with this `ID`")
 	fs.BoolVar(&f.again, "again", false, "apply a plan even if it has just failed")
-	fs.DurationVar(&f.wait, "wait", defaultWait, "how long to wait for the problem to be gone after its plan")
+	fs.DurationVar(&f.wait, "wait", defaultWait, "how long the proof of a plan may take to pass")
 	fs.BoolVar(&f.ContinueUnverified, "continue-unverified", false, "go on to the next node after a change that could not be verified")
 	fs.DurationVar(&f.view.Window, "sampling-window", 10*time.Second, "sampling window of each diagnosis, as --window of doctor")
 	fs.BoolVar(&f.view.Logs, "logs", false, "read the control-plane pods' logs; by default, only those that may explain a problem")

@@ -52,7 +52,7 @@ func TestFixOnATerminal(t *testing.T) {
 	if err := node.WriteProcesses(); err != nil {
 		t.Fatal(err)
 	}
-	p.sees("FIXED  The problem is gone", "Evidence", "ktriage fix undo")
+	p.sees("\nFIXED  ", "ktriage fix undo")
 	if code := <-ended; code != ExitOK || read() != good {
 		t.Fatalf("got exit code %v after yes, and\n%s", code, read())
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/fix/dialogue"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -38,9 +38,10 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	if loop.View, err = a.diagnosisOptions(f); err != nil {
 		return err
 	}
+	loop.RunCanary = x.Canary(loop.View.Source.Probe.Options)
 	loop.Again = f.again
 	loop.Wait = f.wait
-	var verdict outcome.Verdict
+	var verdict proof.Verdict
 	switch {
 	case f.problem != "":
 		verdict, err = loop.Problem(cmd.Context(), f.problem)
@@ -52,9 +53,9 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	switch {
 	case err != nil:
 		return withExitCode(err)
-	case verdict == outcome.NotFixed:
+	case verdict == proof.NotFixed, verdict == proof.Improved:
 		return exitCode(ExitStopped)
-	case verdict == outcome.CannotTell:
+	case verdict == proof.CannotTell:
 		return exitCode(ExitUnknown)
 	case loop.HasCriticalProblem() && !f.DryRun:
 		return exitCode(ExitCritical)
@@ -100,6 +101,7 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 		Interactive: a.isInteractive() && !x.Yes,
 		Yes:         x.Yes,
 		DryRun:      x.DryRun,
+		Verbose:     x.Verbose,
 
 		ContinueUnverified: x.ContinueUnverified,
 	}, nil

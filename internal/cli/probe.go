@@ -23,7 +23,8 @@ func (f *sourceFlags) addProbe(fs *pflag.FlagSet) {
 func checkProbe(fs *pflag.FlagSet) error {
 	on, _ := fs.GetBool("probe")
 	for _, name := range []string{"probe-namespace", "probe-image", "probe-timeout"} {
-		if fs.Changed(name) && !on {
+		isForProof := name != "probe-timeout" && fs.Lookup("problem") != nil // fix also tests a repair with a pod
+		if fs.Changed(name) && !on && !isForProof {
 			return usererr.Usagef("--%s requires --probe", name)
 		}
 	}

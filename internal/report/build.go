@@ -19,8 +19,10 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -45,6 +47,7 @@ type Run struct {
 	Vitals     []vitals.Vital
 	Budgets    []budget.Budget
 	Waiting    []Waiting
+	Victims    pending.Victims
 	LookBack   *LookBack // may be nil
 	Setup      healthy.Setup
 	Healthy    *healthy.Record     // the run to compare with; may be nil
@@ -96,7 +99,7 @@ func New(r Run) *Report {
 	rep := &Report{
 		SchemaVersion: SchemaVersion, Tool: Tool{r.Version}, Source: r.Source,
 		StartedAt: r.Snapshot.At.UTC(), DurationSeconds: round(r.Duration), WindowSeconds: round(r.Snapshot.Window), Remembered: r.Remembered,
-		Vitals: append([]vitals.Vital{}, r.Vitals...), Budgets: r.Budgets, Waiting: r.Waiting, Cost: r.Cost,
+		Vitals: append([]vitals.Vital{}, r.Vitals...), Budgets: r.Budgets, Waiting: r.Waiting, Victims: r.Victims, Cost: r.Cost,
 		Problems: []Problem{}, Findings: []Finding{}, Suppressions: r.Suppressions, Off: r.Off, LookBack: r.LookBack,
 	}
 	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
@@ -127,6 +130,7 @@ func New(r Run) *Report {
 		problem.setRecurrence(p, r.Activities)
 		problem.Budget, problem.Taker = bottleneck.BudgetOf(p.Findings(), r.Budgets), cmp.Or(p.Root.Values(condition.Taker)...)
 		problem.Impact, problem.Affected, problem.Work = p.Impact.Level, rep.affectedBy(p), workOf(p)
+		problem.Victims = victimsOf(p, r.Victims)
 		problem.Origins = r.Origins[diagnose.Hop{Check: p.Root.Check, Target: p.Root.Target}]
 		if slices.ContainsFunc(problem.Origins, func(o origin.Origin) bool { return o.Deliberate }) {
 			p.Candidates = nil
@@ -169,6 +173,9 @@ func New(r Run) *Report {
 		})
 		if f.Status.Bad() || f.Status == checks.Info || f.Status == checks.Suppressed { // advice can head a problem
 			rep.Findings[len(rep.Findings)-1].ReadFrom = read.readFrom(byID[f.Check], f)
+		}
+		if f.Status.Bad() {
+			rep.Findings[len(rep.Findings)-1].Parts = identity.PartsOf([]checks.Finding{f}, &instances.List)
 		}
 		instances.attribute(&rep.Findings[len(rep.Findings)-1], f, rep.Problems)
 		rep.Totals.add(f.Status)
@@ -277,7 +284,7 @@ func newCluster(r Run, instances roster) Cluster {
 	case versionGap != nil:
 		c.Mode = "nothing"
 	case kind.Managed():
-		c.Mode = "managed"
+		c.Mode = modeManaged
 	case etcd:
 		c.Mode = "full"
 	default:

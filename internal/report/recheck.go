@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 )
 
 // A Basis is the findings and sources that showed a problem. [Report.Recheck] needs it to tell whether the problem has ended.
@@ -15,12 +16,15 @@ type Basis struct {
 	// Causes are the root finding, and then those of the same fault on other targets.
 	Causes   []Reading `json:"causes,omitempty"`
 	Symptoms []Reading `json:"symptoms,omitempty"`
+	// Victims are the workloads that must move on. An outage has none, because any workload shows its end.
+	Victims []pending.Victim `json:"victims,omitempty"`
 }
 
 // A Reading is one finding of a basis.
 type Reading struct {
 	Check     checks.ID         `json:"check"`
 	Target    collectors.Target `json:"target"`
+	Namespace string            `json:"namespace,omitempty"` // of its subject
 	Viewpoint string            `json:"viewpoint,omitempty"`
 	Logged    bool              `json:"logged,omitempty"`
 	IsChange  bool              `json:"isChange,omitempty"` // of a setting
@@ -29,28 +33,41 @@ type Reading struct {
 
 // Basis returns the basis of a finding by itself.
 func (f Finding) Basis() Basis {
-	return Basis{Causes: []Reading{{f.Check, f.Target, cmp.Or(f.ReadFrom.Node, f.Viewpoint), f.Logged, f.Change != nil, f.ReadFrom}}}
+	return Basis{Causes: []Reading{f.Reading()}}
+}
+
+// Reading returns what a later run needs in order to look for the finding again.
+func (f Finding) Reading() Reading {
+	return Reading{
+		Check: f.Check, Target: f.Target, Namespace: f.Subject.Namespace, Viewpoint: cmp.Or(f.ReadFrom.Node, f.Viewpoint),
+		Logged: f.Logged, IsChange: f.Change != nil, ReadFrom: f.ReadFrom,
+	}
+}
+
+// Find returns the finding of a check for a target. Of several, it is the one with the most sources.
+func (r *Report) Find(check checks.ID, target collectors.Target) Finding {
+	found := Finding{Check: check, Target: target}
+	for _, f := range r.Findings {
+		if f.Check == check && f.Target.String() == target.String() && len(f.ReadFrom.Data) >= len(found.ReadFrom.Data) {
+			found = f
+		}
+	}
+	return found
 }
 
 // BasisOf returns the basis of one of the report's problems.
 func (r *Report) BasisOf(p Problem) Basis {
-	readings := func(check checks.ID, target collectors.Target) []Reading {
-		found := Finding{Check: check, Target: target}
-		for _, f := range r.Findings {
-			if f.Check == check && f.Target.String() == target.String() && len(f.ReadFrom.Data) >= len(found.ReadFrom.Data) {
-				found = f
-			}
-		}
-		return found.Basis().Causes
-	}
-	b := Basis{Causes: readings(p.Check, p.Target)}
+	b := r.Find(p.Check, p.Target).Basis()
 	for _, a := range p.Also {
-		b.Causes = append(b.Causes, readings(a.Check, a.Target)...)
+		b.Causes = append(b.Causes, r.Find(a.Check, a.Target).Reading())
 	}
 	for _, s := range p.Symptoms {
 		if s.Status.Bad() {
-			b.Symptoms = append(b.Symptoms, readings(s.Check, s.Target)...)
+			b.Symptoms = append(b.Symptoms, r.Find(s.Check, s.Target).Reading())
 		}
+	}
+	if len(r.StoppedFunctions(p)) == 0 {
+		b.Victims = r.storedVictims(p)
 	}
 	return b
 }
@@ -72,6 +89,8 @@ type Fate int
 const (
 	FatePassed     Fate = iota // the check passes for the target
 	FateUnlisted               // its data was read again, and the check reports something else or nothing there
+	FateBlocked                // its cause is gone, and other faults hold up all its victims
+	FateWaiting                // its victims have not moved on
 	FateSuppressed             // the configuration hides the finding now
 	FateSkipped                // the run did not look for it
 	FateUnknown                // the check has no result
@@ -89,14 +108,38 @@ type Recheck struct {
 // IsUnseen reports whether the run cannot tell that the problem has ended.
 func (c Recheck) IsUnseen() bool { return c.Fate >= FateSkipped }
 
-// Recheck holds the one rule for the end of a problem: the data that showed it must have been read again.
+// HasEnded reports whether the run shows that the problem is over.
+func (c Recheck) HasEnded() bool { return c.Fate <= FateUnlisted }
+
+// Recheck holds the one rule for the end of a problem: the data that showed it must have been read again, and its
+// victims must have moved on.
+func (r *Report) Recheck(b Basis) Recheck {
+	c := r.recheckFindings(b)
+	if !c.HasEnded() || len(b.Causes) == 0 {
+		return c
+	}
+	for _, cause := range b.Causes {
+		if work := r.WaitsAgain(cause); work != nil {
+			return Recheck{FateWaiting, cause, work.Subject.String() + " waits again"}
+		}
+	}
+	switch progress := r.ProgressOf(b.Victims); {
+	case len(progress.Waiting) > 0:
+		return Recheck{FateWaiting, b.Causes[0], progress.Waiting[0].String() + " still waits"}
+	case progress.IsBlocked():
+		return Recheck{FateBlocked, b.Causes[0], progress.Blocked[0].String() + " waits for another reason"}
+	}
+	return c
+}
+
+// recheckFindings says whether the findings of a basis were looked for again.
 //
 // The cause decides alone if its check passes, or if its object is gone from a list that was read. The diagnosis reports other
 // causes only beside a symptom, such as a line in a log or a changed setting. Their symptoms must have been read again too.
 // If the run did not look for the cause, as on a worker that is no suspect any more, its measured symptoms must have ended.
-func (r *Report) Recheck(b Basis) (worst Recheck) {
+func (r *Report) recheckFindings(b Basis) (worst Recheck) {
 	for _, cause := range b.Causes {
-		if c := r.recheck(cause); c.Fate > worst.Fate {
+		if c := r.RecheckFinding(cause); c.Fate > worst.Fate {
 			worst = c
 		}
 	}
@@ -105,7 +148,7 @@ func (r *Report) Recheck(b Basis) (worst Recheck) {
 	}
 	hasPassed, persists := false, false
 	for _, symptom := range b.Symptoms {
-		c := r.recheck(symptom)
+		c := r.RecheckFinding(symptom)
 		if c.Fate == FateUnread {
 			return c
 		}
@@ -126,7 +169,8 @@ func (r *Report) needsSymptom(x Reading) bool {
 	return x.Logged || x.IsChange || r.StatusOf(x.Check, x.Target) == checks.Info || !slices.ContainsFunc(x.ReadFrom.Data, isListed)
 }
 
-func (r *Report) recheck(x Reading) Recheck {
+// RecheckFinding returns the fate of one finding. It does not say whether the run has the same trouble.
+func (r *Report) RecheckFinding(x Reading) Recheck {
 	hasRun, isIncomplete, own := false, false, []Finding(nil)
 	for i := range r.Findings {
 		if f := &r.Findings[i]; f.Check == x.Check {

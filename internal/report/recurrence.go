@@ -1,12 +1,13 @@
 package report
 
 import (
+	"slices"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/activity"
-	"slices"
 )
 
 // A Lead is an activity that coincides with a problem's episodes.

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -43,8 +44,10 @@ type Report struct {
 	// Young lists waiting work that is not a problem yet. Work that follows a change comes first.
 	Young []Young `json:"young,omitempty"`
 	// Waiting groups the pods that are Pending or could not be created, by cause.
-	Waiting  []Waiting `json:"waiting,omitempty"`
-	Problems []Problem `json:"problems"`
+	Waiting []Waiting `json:"waiting,omitempty"`
+	// Victims lets a later run tell which workloads have moved on. Its contents are not a contract.
+	Victims  pending.Victims `json:"victims,omitzero"`
+	Problems []Problem       `json:"problems"`
 	// Ended are the problems that are over, the latest first. They have no remedies and do not count for the status.
 	Ended    []Problem       `json:"ended,omitempty"`
 	Findings []Finding       `json:"findings"`
@@ -140,6 +143,11 @@ type Cluster struct {
 	Reached      []Reached `json:"reached"`
 }
 
+const modeManaged = "managed"
+
+// IsManaged reports whether a provider runs the control plane.
+func (c Cluster) IsManaged() bool { return c.Mode == modeManaged }
+
 // Reached counts the instances of a component, and those that answered. It is left out where their number is unknown.
 type Reached struct {
 	Component collectors.Component `json:"component"`
@@ -189,6 +197,8 @@ type Problem struct {
 	// "inconsistent", from the least to the worst. Ended problems and older reports have none.
 	Impact   impact.Level    `json:"impact,omitempty"`
 	Affected impact.Affected `json:"affected,omitzero"`
+	// Victims are the workloads whose pods it holds up. Their contents are not a contract.
+	Victims []pending.Victim `json:"victims,omitempty"`
 	// Work is "fails" if requests or pods fail because of it, and else "continues". Ended problems and older reports have none.
 	Work Work `json:"work,omitempty"`
 	// Origins are the configuration objects behind the cause, with who changed them and when.
@@ -305,6 +315,8 @@ type Finding struct {
 	Viewpoint string `json:"viewpoint,omitempty"`
 	// ReadFrom is set for trouble and advice. Its contents are not a contract.
 	ReadFrom ReadFrom `json:"readFrom,omitzero"`
+	// Parts tell its trouble from another that the check reports for the same target. A stored report has none.
+	Parts []Identity `json:"-"`
 	// Logged is set if it rests on log lines or events, and not on the present state.
 	Logged bool `json:"logged,omitempty"`
 	// Origins are those of the problem that this finding is the cause of.

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/upgrade"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/revise"
 	"github.com/ktriage/ktriage/internal/report/vitals"
 )
@@ -76,6 +77,7 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 	rep := *diagnosis
 	rep.Problems, rep.Findings, rep.Totals, rep.Vitals, rep.Suppressions = []Problem{}, []Finding{}, Totals{}, []vitals.Vital{}, r.Suppressions
 	rep.Components, rep.Waiting, rep.Ended, rep.Timeline, rep.LookBack, rep.LastHealthy = nil, nil, nil, nil, nil, nil
+	rep.Victims = pending.Victims{}
 	rep.Revisions, rep.Young = nil, nil
 	var counted []*upgrade.Item
 	var all []checks.Finding

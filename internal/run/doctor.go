@@ -108,7 +108,8 @@ func (d *DoctorOptions) judgeWait(out Outcome) (_ Outcome, isOver bool) {
 			continue
 		}
 		d.awaited = append(d.awaited, x.Incident)
-		if isUnseen && (isOver || out.NoData) {
+		stillWaits := x.Recheck.Fate == report.FateWaiting && len(rep.Problems) == 0
+		if (isUnseen || stillWaits) && (isOver || out.NoData) {
 			rep.AddUnseen(x.Problem, x.Recheck)
 			out.Status, out.NoData, isOver = checks.Unknown, true, false
 		}

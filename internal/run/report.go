@@ -193,7 +193,8 @@ func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collector
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Acceptances: env.Config.Acceptances(),
 		Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
-		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
+		Waiting: pendingview.Waiting(r.Pending, youngSubjects(r)), Victims: r.Pending.Victims(),
+		Origins: r.Origins, Activities: r.Activities, LookBack: r.LookBack,
 		Distribution: cluster.Distribution(o.distribution), Views: r.Snapshots(), Collected: r.Collected(), Drifts: r.Drifts,
 	}
 }

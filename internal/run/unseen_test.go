@@ -22,7 +22,7 @@ import (
 	"github.com/ktriage/ktriage/internal/config/settings"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/report/render"
 )
@@ -127,7 +127,7 @@ func endings(before, after *report.Report) (all []string) {
 		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Kind == report.Gone && c.Problem == p.ID }) {
 			all = append(all, "diff ends "+string(p.Check))
 		}
-		if isHappening := !p.Dormant; isHappening && outcome.BaselineOf(before, p).Judge(after).Verdict == outcome.Fixed {
+		if isHappening := !p.Dormant; isHappening && proof.Of(before, p).Judge(proof.Observation{Report: after}).Verdict == proof.Fixed {
 			all = append(all, "fix ends "+string(p.Check))
 		}
 	}

@@ -88,6 +88,11 @@ func (s *scene) Observe(ctx context.Context) (trial.Observation, error) {
 	return o, ctx.Err()
 }
 
+// works runs the probes, and notes nothing.
+func (s *scene) works(ctx context.Context) bool {
+	return s.shell().run(ctx, s.fault.Works) == nil && s.prober.exercise(ctx).observation().Works()
+}
+
 func (all findings) observation() trial.Observation {
 	o := trial.Observation{Failed: all.verdict().Failures}
 	for name, f := range all {
@@ -141,7 +146,7 @@ func (s *scene) Paste(ctx context.Context, access trial.Access, line trial.Line)
 		}
 		terminal = trial.RememberingTerminal(m, "")
 	}
-	pasted, _ = trial.Paste(ctx, terminal, line.Command, trial.ManyAnswers, s.grader.Log) // the exit code is the result
+	pasted, _ = trial.PasteTimed(ctx, terminal, line.Command, s.works, s.grader.Log) // the exit code is the result
 	pasted.Machine = m.Name
 	return pasted, ctx.Err()
 }

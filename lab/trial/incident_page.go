@@ -31,6 +31,7 @@ func IncidentPage[F Fault](store *Store[Outcome], seed Seed, builds []Build, fau
 		fmt.Fprintf(&page, "\n## Results of %s\n\n", Cell(build.Name))
 		fmt.Fprintf(&page, "The binary is %s, and the seed is %d. Of %d faults, %d have a grade.\n", build.ID, seed, len(faults), len(graded))
 		writeGrades(&page, graded)
+		writeTimings(&page, graded)
 		WriteTable(&page, "", rows, "fault", "conditions", "grade", "commands and reason", "seconds")
 		WriteTable(&page, "These faults have no grade:", ungraded, "fault", "reason")
 	}

@@ -19,22 +19,32 @@ type Pasted struct {
 	Exit    int    `json:"exit"`
 	Output  string `json:"output"`
 	Seconds int    `json:"seconds"`
+	// Timing is set for a plan that has given a result.
+	Timing *Timing `json:"timing,omitempty"`
 }
 
 // Cell shows the command in a table.
 func (p Pasted) Cell() string {
+	if p.Timing != nil {
+		return fmt.Sprintf("%s# %s (exit code %d; %s)", p.Machine, Cell(p.Command), p.Exit, p.Timing)
+	}
 	return fmt.Sprintf("%s# %s (exit code %d)", p.Machine, Cell(p.Command), p.Exit)
 }
 
 // Paste runs a text in a shell, and answers that many questions with yes. The caller fills in the machine.
 func Paste(ctx context.Context, terminal Terminal, text string, answers int, log io.Writer) (Pasted, error) {
+	return paste(ctx, terminal, text, answers, new(transcript), log)
+}
+
+func paste(ctx context.Context, terminal Terminal, text string, answers int, transcript *transcript, log io.Writer) (Pasted, error) {
 	cmd := terminal(ctx, "timeout", "--kill-after=10", "10m", "bash", "-c", text)
 	if answers > 0 {
 		cmd.Stdin = strings.NewReader(strings.Repeat("yes\n", answers))
 	}
-	start := time.Now()
-	out, err := cmd.CombinedOutput()
-	seconds := SecondsSince(start)
+	cmd.Stdout, cmd.Stderr = transcript, transcript
+	transcript.started = time.Now()
+	err := cmd.Run()
+	out, seconds := transcript.text.Bytes(), SecondsSince(transcript.started)
 	fmt.Fprintf(log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
 	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
 }

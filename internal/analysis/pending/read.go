@@ -82,7 +82,7 @@ func input(s *collectors.Snapshot) (Input, []Unseen) {
 	in.Configured, gap = placement.Configured(s)
 	miss("the configuration of the scheduler", gap)
 	in.Waiters, gap = pods.Waiting.One(s)
-	if miss("pending pods", gap) {
+	if miss(pendingPods, gap) {
 		in.Waiters = pods.Waiters{At: s.At}
 	} else {
 		w, gap := either(s, placement.All, placement.Seen)
@@ -110,12 +110,12 @@ func input(s *collectors.Snapshot) (Input, []Unseen) {
 		in.NotReady = h.NotReady
 	}
 	in.Shortage, gap = controllers.Lacking.One(s)
-	if miss("workloads that lack pods", gap) {
+	if miss(lackingWorkloads, gap) {
 		in.Shortage = controllers.Shortage{At: s.At}
 	} else {
-		miss("workloads that lack pods", in.Shortage.Unseen)
+		miss(lackingWorkloads, in.Shortage.Unseen)
 		in.Refused, gap = controllers.RefusedPods.One(s)
-		miss("events of pods that were refused", gap)
+		miss(refusalEvents, gap)
 	}
 	in.Quotas, gap = controllers.QuotaNumbers.One(s)
 	miss("resource quotas", gap)

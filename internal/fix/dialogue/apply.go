@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -18,31 +18,31 @@ import (
 )
 
 // applyRepair previews, confirms and applies the plan of a repair. The outcome is zero if nothing was changed.
-func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.Repair) (outcome.Outcome, error) {
+func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.Repair) (proof.Result, error) {
 	record := &sequence.Record{
 		ID:      l.Store.NewID(),
 		Created: l.Console.Now().UTC(),
 		Cluster: l.diagnosedCluster,
 		Plan:    repair.Plan.ID,
-		Problem: outcome.BaselineOf(l.latest, p),
+		Problem: proof.Of(l.latest, p),
 		Steps:   sequence.StepsOf(repair, l.latest.Cluster.ID),
 		ByHand:  repair.ByHand(),
 	}
 	state := stateOf(p)
 	l.markTried(record.Plan, state)
 	if err := l.refuseRepeat(record, state); err != nil {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	runner := l.newRunner()
 	if confirmed, err := l.confirm(ctx, runner, record, preparations(p)); !confirmed {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	unlock, err := l.Store.Lock(record.ID)
 	if err != nil {
-		return outcome.Outcome{}, fmt.Errorf("start the plan: %w", err)
+		return proof.Result{}, fmt.Errorf("start the plan: %w", err)
 	}
 	defer unlock()
 	return l.carryOut(ctx, runner, record, l.verificationView(p))
@@ -68,13 +68,16 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 		fixview.ByHand(s, "First", first)
 		fixview.Plan(s, steps, len(record.Steps))
 		fixview.ByHand(s, "By hand", record.ByHand)
+		if l.triesFunctions(record.Problem) {
+			fixview.Trial(s, record.Problem, l.View.Source.Probe.Namespace)
+		}
 	})
 	isDangerous := slices.ContainsFunc(steps, func(step fixview.Step) bool { return step.Risk == checks.Dangerous })
-	return l.agree(ctx, isDangerous)
+	return l.agree(ctx, "Continue?", isDangerous)
 }
 
 // agree asks the one question of a plan. A dangerous plan needs the whole word.
-func (l *Loop) agree(ctx context.Context, isDangerous bool) (bool, error) {
+func (l *Loop) agree(ctx context.Context, question string, isDangerous bool) (bool, error) {
 	var agreed bool
 	var lead string
 	if name := l.clusterName(); name != "" {
@@ -88,7 +91,7 @@ func (l *Loop) agree(ctx context.Context, isDangerous bool) (bool, error) {
 	case isDangerous:
 		agreed = l.Console.Prompt(ctx, lead+"Type yes to continue:") == "yes"
 	default:
-		agreed = l.Console.Ask(ctx, lead+"Continue?")
+		agreed = l.Console.Ask(ctx, lead+question)
 	}
 	if !agreed {
 		return false, txn.ErrNotConfirmed
@@ -117,7 +120,7 @@ func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview
 }
 
 // carryOut applies the steps, and says whether the problem is gone. The caller holds the lock.
-func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (outcome.Outcome, error) {
+func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (proof.Result, error) {
 	states := l.statesOf(record)
 	l.draw(func(*layout.Screen) {})
 	wait := l.Wait
@@ -125,7 +128,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		stopped, _ := errors.AsType[*sequence.StepError](err)
 		if stopped != nil && stopped.Result == sequence.Refused && !record.HasStarted() {
 			record.Stage = sequence.Kept
-			return outcome.Outcome{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
+			return proof.Result{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
 		}
 		l.printError(err)
 		wait = 0
@@ -136,16 +139,37 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
 		wait = 0
 	}
-	result := l.await(ctx, record.Problem, view, wait)
-	if result.Verdict == outcome.Fixed && record.Stage != sequence.Applied {
-		result.Verdict = outcome.CannotTell
+	earlier := l.latest
+	result := l.prove(ctx, record.Problem, view, wait)
+	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied {
+		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
 	}
 	l.recordVerdict(record, result, states)
 	l.draw(func(s *layout.Screen) {
-		fixview.Verdict(s, record.Problem, result, l.latest)
-		s.Gap()
+		fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)
 		l.addSequel(s, record, result)
 	})
+	hasNotHelped := result.Verdict == proof.NotFixed && !result.IsCauseGone && len(record.ByHand) == 0
+	if l.Interactive && hasNotHelped && record.CanUndo() && ctx.Err() == nil {
+		l.offerUndo(ctx, record)
+	} else if result.Verdict == proof.Fixed && hasOtherRate(earlier, record.Problem) {
+		l.refresh(ctx)
+	}
 	return result, nil
+}
+
+// hasOtherRate reports whether another problem of a report shows only over a whole window, which a proof does not wait for.
+func hasOtherRate(rep *report.Report, repaired proof.Proof) bool {
+	return slices.ContainsFunc(rep.Problems, func(p report.Problem) bool { return p.ID != repaired.ID && proof.Of(rep, p).NeedsWindow })
+}
+
+// refresh diagnoses the cluster again. If that fails, the latest report stays.
+func (l *Loop) refresh(ctx context.Context) {
+	l.Console.ProgressNote("diagnosing the cluster again")
+	err := l.diagnose(ctx, l.View)
+	l.Console.EraseProgress()
+	if err != nil {
+		l.printError(err)
+	}
 }

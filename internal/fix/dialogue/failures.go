@@ -9,7 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -80,13 +80,13 @@ func (l *Loop) statesOf(record *sequence.Record) []string {
 }
 
 // recordVerdict saves how a plan has ended. If it has not helped, that holds for the problem's states before and after it.
-func (l *Loop) recordVerdict(record *sequence.Record, result outcome.Outcome, statesBefore []string) {
+func (l *Loop) recordVerdict(record *sequence.Record, result proof.Result, statesBefore []string) {
 	record.Verdict = result.Verdict
 	record.FailedIn = nil
 	states := slices.Concat(statesBefore, l.statesOf(record))
 	l.markTried(record.Plan, states...)
 	wasTriedInFull := record.Stage == sequence.Applied || record.Stage == sequence.Failed
-	if result.Verdict == outcome.NotFixed && wasTriedInFull {
+	if result.Verdict == proof.NotFixed && wasTriedInFull {
 		record.FailedIn = states
 		record.FailedAt = l.Console.Now().UTC()
 	}

@@ -6,12 +6,11 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // A tour is the state of [Loop.Guide].
@@ -20,17 +19,18 @@ type tour struct {
 	passed map[string]bool
 	// unfixed has those of the problems that remained after a plan.
 	unfixed []string
-	verdict outcome.Verdict
+	verdict proof.Verdict
 	// refusal is the last error of a plan that changed nothing.
 	refusal error
 }
 
 // Guide takes a person through the problems, the first one first, for as long as they want to go on.
 // Its verdict is that of the last plan, unless an earlier one has left a problem that is still there.
-func (l *Loop) Guide(ctx context.Context) (outcome.Verdict, error) {
-	l.isGuiding = true
+func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 	t := tour{passed: map[string]bool{}}
-	if err := l.diagnose(ctx, l.View); err != nil {
+	first := l.View
+	first.Quick = true
+	if err := l.diagnose(ctx, first); err != nil {
 		return "", err
 	}
 	l.offerResume(ctx, &t)
@@ -40,7 +40,7 @@ func (l *Loop) Guide(ctx context.Context) (outcome.Verdict, error) {
 			return l.endTour(t, isFirst)
 		}
 		l.draw(func(s *layout.Screen) { fixview.Headline(s, l.latest, p) })
-		if !isFirst && !l.Console.Ask(ctx, "Show the plan for that?") {
+		if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
 			break
 		}
 		l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p) })
@@ -48,46 +48,53 @@ func (l *Loop) Guide(ctx context.Context) (outcome.Verdict, error) {
 		if isFirst = widened; widened {
 			continue
 		}
-		var result outcome.Outcome
+		var result proof.Result
 		if err == nil {
 			result, err = l.treat(ctx, p)
+			result, err = l.persist(ctx, p, result, err)
 		}
-		mayHaveMore := result.Verdict == outcome.Fixed || (result.Verdict == outcome.NotFixed && l.hasUntriedPlan(p.ID))
-		t.passed[p.ID] = !mayHaveMore
-		l.note(&t, result, err)
+		l.note(&t, p.ID, result, err)
 	}
 	return l.endTour(t, false)
 }
 
+// nextQuestion makes sure that an operator knows of a worse problem that is left behind.
+func (l *Loop) nextQuestion(t tour, next report.Problem) string {
+	isLeft := func(p report.Problem) bool { return t.passed[p.ID] && p.Status.Severity() > next.Status.Severity() }
+	if slices.ContainsFunc(l.latest.Problems, isLeft) {
+		return "A worse problem is not fixed. Go on to this one all the same?"
+	}
+	return "Show the plan for that?"
+}
+
 func (l *Loop) nextProblem(t tour) (report.Problem, bool) {
 	for _, p := range l.latest.Problems {
-		if !t.passed[p.ID] && !outcome.IsAftermath(p) {
+		if !t.passed[p.ID] && !proof.IsAftermath(p) {
 			return p, true
 		}
 	}
 	return report.Problem{}, false
 }
 
-func (l *Loop) hasUntriedPlan(problemID string) bool {
-	p, found := findProblem(l.latest, problemID)
-	return found && slices.ContainsFunc(l.openRepairs(p), hasPlan)
-}
-
-func (l *Loop) note(t *tour, result outcome.Outcome, err error) {
-	isDeclined := errors.Is(err, txn.ErrNotConfirmed) || errors.Is(err, errNoPlan)
-	if err != nil && !isDeclined {
-		l.printError(err)
+// note takes the end of the work on one problem. One that is fixed may come again with another cause.
+func (l *Loop) note(t *tour, id string, result proof.Result, err error) {
+	t.passed[id] = result.Verdict != proof.Fixed
+	if err != nil && !isDeclined(err) {
 		t.refusal = err
+		if !errors.Is(err, errNothingChanged) {
+			l.printError(err)
+		}
 	}
 	if result.Verdict != "" {
 		t.verdict = result.Verdict
 	}
-	if result.Verdict == outcome.NotFixed {
+	if result.Remaining != nil {
+		t.passed[result.Remaining.ID] = true
 		t.unfixed = append(t.unfixed, result.Remaining.ID)
 	}
 }
 
-func (l *Loop) endTour(t tour, foundNothing bool) (outcome.Verdict, error) {
+func (l *Loop) endTour(t tour, foundNothing bool) (proof.Verdict, error) {
 	isStillThere := func(id string) bool {
 		_, found := findProblem(l.latest, id)
 		return found
@@ -98,9 +105,9 @@ func (l *Loop) endTour(t tour, foundNothing bool) (outcome.Verdict, error) {
 	case foundNothing:
 		l.draw(func(s *layout.Screen) { fixview.NothingToFix(s, l.latest) })
 	case slices.ContainsFunc(t.unfixed, isStillThere):
-		return outcome.NotFixed, nil
+		return proof.NotFixed, nil
 	case t.verdict == "" && t.refusal != nil:
-		return "", errors.New("nothing was changed")
+		return "", errNothingChanged
 	}
 	return t.verdict, nil
 }

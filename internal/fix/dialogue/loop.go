@@ -1,10 +1,9 @@
 // Package dialogue is the dialogue of ktriage fix. It shows a problem and its plan, asks, applies the plan with package
-// sequence, and diagnoses again until package outcome can say whether the problem is gone.
+// sequence, and watches the problem's proof (package proof) until that has passed or cannot pass.
 //
 // Its entry points return a verdict if they have changed something. An error without a verdict means that nothing was changed.
 //
-// Once the problem is gone, one more short diagnosis catches a fault that returns at once. An ID that no problem has any
-// longer is refused, unless a present problem's plan has the very same steps.
+// An ID that no problem has any longer is refused, unless a present problem's plan has the very same steps.
 package dialogue
 
 import (
@@ -14,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
@@ -34,6 +34,8 @@ type Loop struct {
 	// View says what a diagnosis sees. It gains the routes that the operator allows for that.
 	View     run.DoctorOptions
 	Diagnose func(context.Context, run.DoctorOptions) (*report.Report, error)
+	// RunCanary runs some stages of the canary, on one node or, for "", on any. Without it, functions are only observed.
+	RunCanary func(ctx context.Context, stages []canary.Stage, node string) canary.Result
 
 	Engine sequence.Engine
 	Store  sequence.Store
@@ -50,6 +52,7 @@ type Loop struct {
 	// Yes confirms the plan that was named. It answers no other question.
 	Yes                bool
 	DryRun             bool
+	Verbose            bool
 	Again              bool
 	ContinueUnverified bool
 	// Wait is how long the problem may take to be gone after its plan.
@@ -63,7 +66,7 @@ type Loop struct {
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
 	hasPrinted       bool
-	isGuiding        bool
+	hasOfferedNodes  bool
 }
 
 // draw prints a part of the dialogue, one empty line below the previous one.
@@ -88,25 +91,33 @@ func (l *Loop) print(content func(*layout.Screen)) {
 
 // diagnose makes a report the latest.
 func (l *Loop) diagnose(ctx context.Context, view run.DoctorOptions) error {
+	rep, err := l.see(ctx, view)
+	if err == nil {
+		l.latest = rep
+	}
+	return err
+}
+
+// see returns a report on the cluster that the dialogue is about.
+func (l *Loop) see(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
 	if l.latest == nil {
 		l.diagnosedCluster = l.Cluster()
 	}
 	rep, err := l.Diagnose(ctx, view)
 	if now := l.Cluster(); now != l.diagnosedCluster {
-		return fmt.Errorf("%s is selected now, in place of %s", now, l.diagnosedCluster)
+		return nil, fmt.Errorf("%s is selected now, in place of %s", now, l.diagnosedCluster)
 	}
 	if ctx.Err() != nil { // the report lacks what was not collected by then
-		return errInterrupted
+		return nil, errInterrupted
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if shown, _ := clusterid.Parse(rep.Cluster.ID); l.latest == nil && !l.Wanted.IsZero() && !shown.Is(l.Wanted) {
-		return fmt.Errorf("the command is for cluster %s, but this run sees %s, so nothing was changed",
+		return nil, fmt.Errorf("the command is for cluster %s, but this run sees %s, so nothing was changed",
 			l.Wanted.ID(), cmp.Or(phrase.Prefixed("cluster ", rep.Cluster.ID), "no cluster's ID"))
 	}
-	l.latest = rep
-	return nil
+	return rep, nil
 }
 
 // clusterName names the cluster in a question. Without a kubeconfig, it goes by the nodes that were diagnosed.

@@ -1,21 +1,26 @@
 package dialogue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -24,9 +29,10 @@ import (
 
 // A fault is reported until the command that cures it has run.
 type fault struct {
-	id    string
-	steps []report.Remedy
-	cure  string
+	id     string
+	steps  []report.Remedy
+	cure   string
+	status checks.Status // critical unless it is set
 	// overSSH replaces the steps in a diagnosis that sees the nodes.
 	overSSH  []report.Remedy
 	symptoms []report.Symptom
@@ -37,15 +43,21 @@ type cluster struct {
 	// applied has the commands that have run, and failing the one that fails.
 	applied []string
 	failing string
+	refused string
 	// isBlind makes the checks of cured faults unknown.
 	isBlind bool
 	store   sequence.Store
 	now     time.Time
+	// diagnosisTime passes with each diagnosis.
+	diagnosisTime time.Duration
+	functions     []function.Status
 }
 
 func newCluster(t *testing.T, faults ...fault) *cluster {
 	return &cluster{faults: faults, store: sequence.StoreIn(t.TempDir()), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
 }
+
+func (c *cluster) clock() time.Time { return c.now }
 
 func step(args string) report.Remedy {
 	r := typed("ktriage fix " + args)
@@ -70,7 +82,8 @@ func then(args string) report.Remedy {
 }
 
 func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.Report, error) {
-	rep := &report.Report{Status: checks.OK, Totals: report.Totals{OK: 1}}
+	c.now = c.now.Add(c.diagnosisTime)
+	rep := &report.Report{StartedAt: c.now, Functions: c.functions, Status: checks.OK, Totals: report.Totals{OK: 1}}
 	for _, f := range c.faults {
 		finding := report.Finding{Check: checks.ID("check-" + f.id), Target: collectors.Target{Component: collectors.Webhooks, Name: f.id}}
 		steps := f.steps
@@ -79,13 +92,15 @@ func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.R
 		}
 		switch {
 		case !slices.Contains(c.applied, "ktriage fix "+f.cure):
-			finding.Status = checks.Critical
+			finding.Status = cmp.Or(f.status, checks.Critical)
 			rep.Status = checks.Critical
 			rep.Problems = append(rep.Problems, report.Problem{
-				ID: f.id, Check: finding.Check, Target: finding.Target, Status: checks.Critical, Summary: "fault " + f.id, Chosen: steps,
-				Symptoms: f.symptoms,
+				ID: f.id, Check: finding.Check, Target: finding.Target, Status: finding.Status, Summary: "fault " + f.id, Chosen: steps,
+				Symptoms: f.symptoms, Confidence: diagnose.Confirmed,
 			})
-		case !c.isBlind:
+		case c.isBlind:
+			finding.Status = checks.Unknown
+		default:
 			finding.Status = checks.OK
 		}
 		rep.Findings = append(rep.Findings, finding)
@@ -104,6 +119,8 @@ func (c *cluster) engine(ctx context.Context, call sequence.Call) (sequence.Resu
 		return sequence.Changed, nil
 	case !call.Operator.Confirm(ctx):
 		return sequence.Refused, errors.New("not confirmed")
+	case line == "ktriage fix "+c.refused:
+		return sequence.Refused, errors.New("a guard has failed")
 	case line == "ktriage fix "+c.failing:
 		return sequence.Restored, errors.New("it did not start")
 	}
@@ -129,7 +146,7 @@ func (c *cluster) session(t *testing.T, isInteractive bool, answers ...string) s
 	return session{t: t, output: output, Loop: &Loop{
 		Console: &console.Console{
 			Stdin: strings.NewReader(strings.Join(answers, "\n")), Stdout: output, Stderr: output,
-			Now: func() time.Time { return c.now },
+			Now: c.clock,
 		},
 		Screen:      func() *layout.Screen { return &layout.Screen{Width: 200} },
 		Diagnose:    c.diagnose,
@@ -142,8 +159,8 @@ func (c *cluster) session(t *testing.T, isInteractive bool, answers ...string) s
 }
 
 // expect returns a function that checks a result, and that the output and the error have some texts in this order.
-func (s session) expect(want outcome.Verdict, wantsError bool, texts ...string) func(outcome.Verdict, error) {
-	return func(got outcome.Verdict, err error) {
+func (s session) expect(want proof.Verdict, wantsError bool, texts ...string) func(proof.Verdict, error) {
+	return func(got proof.Verdict, err error) {
 		s.t.Helper()
 		all := s.output.String()
 		if err != nil {
@@ -180,7 +197,7 @@ func TestOneConfirmationCoversAPlanAndTheNextProblemIsOffered(t *testing.T) {
 		fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), final}, cure: "etcd-compact"},
 		fault{id: "bb", steps: []report.Remedy{step("object b/1 --delete")}, cure: "object b/1 --delete"})
 	s := c.session(t, true, "y", "n")
-	s.expect(outcome.Fixed, false, "fault aa", "preview of ktriage fix object a/1", "preview of ktriage fix etcd-compact",
+	s.expect(proof.Fixed, false, "fault aa", "preview of ktriage fix object a/1", "preview of ktriage fix etcd-compact",
 		"Step 2 cannot be undone", "Continue?", "1/2", "2/2", "FIXED", "ktriage fix undo", "fault bb", "Show the plan")(s.Guide(t.Context()))
 	c.wantApplied(t, "object a/1 --delete", "etcd-compact")
 }
@@ -207,8 +224,8 @@ func twoChoices() fault {
 
 func TestFailedChoiceIsNotOfferedAgain(t *testing.T) {
 	c := newCluster(t, twoChoices())
-	s := c.session(t, true, "1", "y", "y", "y")
-	s.expect(outcome.Fixed, false, "Choose", "Which? [1/2/N]", "NOT FIXED", "Show the plan", "FIXED  The problem is gone")(s.Guide(t.Context()))
+	s := c.session(t, true, "1", "y", "n", "y", "y")
+	s.expect(proof.Fixed, false, "Choose", "Which? [1/2/N]", "NOT FIXED", "take the plan back?", "Show the next plan", "\nFIXED  ")(s.Guide(t.Context()))
 	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
 	if asked := strings.Count(s.output.String(), "Which?"); asked != 1 {
 		t.Errorf("the choice was offered %d times", asked)
@@ -225,7 +242,7 @@ func TestYesNeverChooses(t *testing.T) {
 func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "nothing"})
 	s := c.session(t, false)
-	s.expect(outcome.NotFixed, false, "NOT FIXED", "The changes are kept")(s.Problem(t.Context(), c.planID()))
+	s.expect(proof.NotFixed, false, "NOT FIXED", "The changes are kept")(s.Problem(t.Context(), c.planID()))
 	c.faults[0].symptoms = []report.Symptom{{Check: "seen-in-a-longer-sample", Status: checks.Warning}}
 	s = c.session(t, false)
 	s.expect("", true, "did not end the problem", "--again")(s.Problem(t.Context(), c.planID()))
@@ -233,7 +250,7 @@ func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
 
 	c.now = c.now.Add(failureCountsFor)
 	s = c.session(t, true, "y", "y", "y")
-	s.expect(outcome.NotFixed, false)(s.Guide(t.Context()))
+	s.expect(proof.NotFixed, false)(s.Guide(t.Context()))
 	c.wantApplied(t, "object a/1 --delete", "object a/1 --delete")
 }
 
@@ -241,14 +258,14 @@ func TestUnseenResultIsNoSuccess(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
 	c.isBlind = true
 	s := c.session(t, false)
-	s.expect(outcome.CannotTell, false, "CANNOT TELL", "has no result", "ktriage doctor")(s.Problem(t.Context(), c.planID()))
+	s.expect(proof.CannotTell, false, "CANNOT TELL", "has no result", "ktriage doctor")(s.Problem(t.Context(), c.planID()))
 }
 
 func TestStoppedPlanIsResumed(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete"), then("object a/2 --delete")}, cure: "object a/2 --delete"})
 	c.failing = "object a/2 --delete"
 	s := c.session(t, false)
-	s.expect(outcome.NotFixed, false, "step 2: it did not start", "NOT FIXED", "ktriage fix --resume ")(s.Problem(t.Context(), c.planID()))
+	s.expect(proof.NotFixed, false, "step 2: it did not start", "NOT FIXED", "ktriage fix --resume ")(s.Problem(t.Context(), c.planID()))
 	records, _ := c.store.Records()
 	c.failing = ""
 
@@ -257,7 +274,7 @@ func TestStoppedPlanIsResumed(t *testing.T) {
 	s.expect("", true, "may have changed since")(s.Resume(t.Context(), records[0].ID))
 	c.now = records[0].Created
 	s = c.session(t, false)
-	s.expect(outcome.Fixed, false, "has done 1 of 2 steps", "2/2", "FIXED")(s.Resume(t.Context(), records[0].ID))
+	s.expect(proof.Fixed, false, "has done 1 of 2 steps", "2/2", "FIXED")(s.Resume(t.Context(), records[0].ID))
 	c.wantApplied(t, "object a/1 --delete", "object a/2 --delete")
 }
 
@@ -273,7 +290,7 @@ func TestRouteIsTakenOnlyIfAllowed(t *testing.T) {
 	// The printed command applies the report's plan, although a diagnosis over SSH would have another.
 	s = c.session(t, false)
 	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
-	s.expect(outcome.Fixed, false)(s.Problem(t.Context(), c.planID()))
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, edit)
 }
 
@@ -282,7 +299,7 @@ func TestDiagnosisOverSSHIsOffered(t *testing.T) {
 	look := typed("ktriage doctor --ssh=cp-1")
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look}, cure: edit, overSSH: []report.Remedy{step(edit)}})
 	s := c.session(t, true, "y", "y")
-	s.expect(outcome.Fixed, false, "log in to cp-1", "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
+	s.expect(proof.Fixed, false, "log in to cp-1", "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
 	c.wantApplied(t, edit)
 }
 
@@ -292,7 +309,7 @@ func TestDiagnosisOverSSHComesBeforeAStopgapThatFollowsIt(t *testing.T) {
 	for answer, want := range map[string]string{"y": edit, "n": stopgap} {
 		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{look, step(stopgap)}, cure: want, overSSH: []report.Remedy{step(edit)}})
 		s := c.session(t, true, answer, "y")
-		s.expect(outcome.Fixed, false, "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
+		s.expect(proof.Fixed, false, "Allow that?", "Continue?", "FIXED")(s.Guide(t.Context()))
 		c.wantApplied(t, want)
 	}
 }
@@ -317,7 +334,7 @@ func TestFaultThatReturnsDuringTheDiagnosisIsNotFixed(t *testing.T) {
 		defer func() { c.applied = nil }()
 		return c.diagnose(ctx, view)
 	}
-	s.expect(outcome.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), c.planID()))
+	s.expect(proof.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), c.planID()))
 }
 
 func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
@@ -329,6 +346,69 @@ func TestPlanIsFoundAfterItsProblemHasGotAnotherID(t *testing.T) {
 		s.expect("", true, "no problem has the ID aa")(s.Problem(t.Context(), stale))
 	}
 	s := c.session(t, false)
-	s.expect(outcome.Fixed, false, "FIXED")(s.Problem(t.Context(), printed))
+	s.expect(proof.Fixed, false, "FIXED")(s.Problem(t.Context(), printed))
 	c.wantApplied(t, "object a/1 --delete")
+}
+
+func TestRefusedPlanIsFollowedByTheNextOneAndNotByALesserProblem(t *testing.T) {
+	lesser := fault{id: "bb", status: checks.Warning, steps: []report.Remedy{step("object b/1 --delete")}}
+	c := newCluster(t, twoChoices(), lesser)
+	c.refused = "object a/1 --delete"
+	s := c.session(t, true, "1", "y", "y", "y", "n")
+	s.expect(proof.Fixed, false, "a guard has failed", "Show the next plan", "\nFIXED", "fault bb")(s.Guide(t.Context()))
+	c.wantApplied(t, "object a/2 --delete")
+
+	c = newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}}, lesser)
+	c.refused = "object a/1 --delete"
+	s = c.session(t, true, "y", "n")
+	s.expect("", true, "a guard has failed", "fault bb", "A worse problem is not fixed")(s.Guide(t.Context()))
+	c.wantApplied(t)
+}
+
+func TestNodesAreOfferedAfterARefusal(t *testing.T) {
+	const edit = "revert 123456 --ssh=cp-1"
+	steps := []report.Remedy{step("object a/1 --delete"), typed("ktriage doctor --ssh=cp-1")}
+	c := newCluster(t, fault{id: "aa", steps: steps, cure: edit, overSSH: []report.Remedy{step(edit)}})
+	c.refused = "object a/1 --delete"
+	s := c.session(t, true, "y", "y", "y")
+	s.expect(proof.Fixed, false, "a guard has failed", "To look for another repair", "log in to cp-1", "\nFIXED")(s.Guide(t.Context()))
+	c.wantApplied(t, edit)
+}
+
+func TestWaitEndsOnceTheProofCannotPass(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "nothing"})
+	id := c.planID()
+	c.diagnosisTime = settleTime / 2
+	s := c.session(t, false)
+	s.Wait = time.Hour
+	began := c.now
+	s.expect(proof.NotFixed, false, "NOT FIXED")(s.Problem(t.Context(), id))
+	if waited := c.now.Sub(began); waited > 3*settleTime {
+		t.Errorf("it has diagnosed for %s", waited)
+	}
+}
+
+func TestTheTestPodDecides(t *testing.T) {
+	for outcome, want := range map[canary.Outcome]proof.Verdict{canary.Done: proof.Fixed, canary.Failed: proof.NotFixed} {
+		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "object a/1 --delete"})
+		sign := function.Sign{Check: "check-aa", Target: collectors.Target{Component: collectors.Webhooks, Name: "aa"}, State: function.Impaired}
+		c.functions = []function.Status{{Name: function.Reconcile, State: function.Impaired, Evidence: []function.Sign{sign}}}
+		s := c.session(t, false)
+		s.Wait = time.Minute
+		s.View.Source.Probe.Namespace = "default"
+		var hasRun atomic.Bool
+		s.RunCanary = func(context.Context, []canary.Stage, string) canary.Result {
+			hasRun.Store(true)
+			steps := []canary.Step{{Stage: canary.Deployed, Outcome: canary.Done}, {Stage: canary.Created, Outcome: outcome, Detail: "no pod"}}
+			return canary.Result{Steps: steps}
+		}
+		s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+			if hasRun.Load() {
+				c.diagnosisTime = s.Wait / 2
+			}
+			return c.diagnose(ctx, view)
+		}
+		text := map[proof.Verdict]string{proof.Fixed: "FIXED  Controllers act on changes", proof.NotFixed: "NOT FIXED  The test of controllers failed: no pod"}
+		s.expect(want, false, "a small pod in namespace default", text[want])(s.Problem(t.Context(), c.planID()))
+	}
 }

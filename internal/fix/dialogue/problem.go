@@ -11,7 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -27,7 +27,7 @@ var (
 )
 
 // Problem repairs the problem with an ID. If that is the ID of one of its plans, it applies that plan.
-func (l *Loop) Problem(ctx context.Context, id string) (outcome.Verdict, error) {
+func (l *Loop) Problem(ctx context.Context, id string) (proof.Verdict, error) {
 	if !validID().MatchString(id) {
 		return "", usererr.Hint(usererr.Usagef("--problem %q is not an ID", id), "ktriage doctor prints the command for a problem")
 	}
@@ -35,13 +35,10 @@ func (l *Loop) Problem(ctx context.Context, id string) (outcome.Verdict, error) 
 	if err != nil {
 		return "", err
 	}
-	l.draw(func(s *layout.Screen) {
-		fixview.Headline(s, l.latest, p)
-		s.Gap()
-		fixview.Cause(s, l.latest, p)
-	})
+	l.drawProblem(p)
 	result, err := l.treatNamed(ctx, p, id)
-	if result.Verdict == outcome.Fixed {
+	result, err = l.persist(ctx, p, result, err)
+	if result.Verdict == proof.Fixed {
 		l.nameNextProblem()
 	}
 	return result.Verdict, err
@@ -51,6 +48,9 @@ func (l *Loop) Problem(ctx context.Context, id string) (outcome.Verdict, error) 
 // and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan,
 // unless a person can choose from the plans that it has found for the same problem.
 func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
+	if p, found, err := l.glance(ctx, id); found || err != nil {
+		return p, err
+	}
 	if err := l.diagnose(ctx, l.View); err != nil {
 		return report.Problem{}, err
 	}
@@ -75,6 +75,20 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, nil
+}
+
+// glance looks for a plan without waiting for a window. That is enough if the plan is the same, and its problem is a state.
+func (l *Loop) glance(ctx context.Context, id string) (_ report.Problem, found bool, _ error) {
+	if l.View.Source.WindowSet {
+		return report.Problem{}, false, nil
+	}
+	view := l.View
+	view.Source.Window, view.Source.WindowSet = stateWindow, true
+	if err := l.diagnose(ctx, view); err != nil {
+		return report.Problem{}, false, err
+	}
+	p, found := findNamed(l.latest, id)
+	return p, found && isNamed(p, id) && len(p.Plans) > 0 && !proof.Of(l.latest, p).NeedsWindow, nil
 }
 
 // noteWiderDiagnosis tells the operator of a diagnosis that has seen more than the report whose plan is applied.
@@ -108,7 +122,7 @@ func isNamed(p report.Problem, id string) bool {
 	return p.ID == id || slices.ContainsFunc(p.Plans, func(plan report.Plan) bool { return plan.HasStepsOf(id) })
 }
 
-func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (outcome.Outcome, error) {
+func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (proof.Result, error) {
 	for _, repair := range p.Repairs() {
 		if hasPlan(repair) && repair.Plan.HasStepsOf(id) {
 			return l.applyRepair(ctx, p, repair)
@@ -118,40 +132,40 @@ func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (out
 	switch {
 	case len(p.Plans) == 0:
 		l.draw(func(s *layout.Screen) { part.Repair(s, p) })
-		return outcome.Outcome{}, errNoPlan
+		return proof.Result{}, errNoPlan
 	case isStale && l.Interactive:
 		l.draw(func(s *layout.Screen) { s.Row("Note", "The plan has changed since the report.") })
 	case isStale:
 		l.draw(func(s *layout.Screen) { fixview.Choices(s, p.Repairs(), true) })
-		return outcome.Outcome{}, errors.New("the plan has changed since the report, so nothing was changed")
+		return proof.Result{}, errors.New("the plan has changed since the report, so nothing was changed")
 	case l.Yes:
 		l.draw(func(s *layout.Screen) { fixview.Choices(s, p.Repairs(), true) })
-		return outcome.Outcome{}, errors.New("--yes needs the command of one plan, so nothing was changed")
+		return proof.Result{}, errors.New("--yes needs the command of one plan, so nothing was changed")
 	}
 	return l.treat(ctx, p)
 }
 
 // treat lets the operator choose among a problem's repairs, and carries that one out.
-func (l *Loop) treat(ctx context.Context, p report.Problem) (outcome.Outcome, error) {
+func (l *Loop) treat(ctx context.Context, p report.Problem) (proof.Result, error) {
 	repairs := l.openRepairs(p)
 	if len(repairs) == 0 {
 		l.draw(func(s *layout.Screen) { part.Repair(s, p) })
-		return outcome.Outcome{}, errNoPlan
+		return proof.Result{}, errNoPlan
 	}
 	repair, chosen := l.choose(ctx, repairs)
 	switch {
 	case !chosen:
-		return outcome.Outcome{}, txn.ErrNotConfirmed
+		return proof.Result{}, txn.ErrNotConfirmed
 	case hasPlan(repair):
 		return l.applyRepair(ctx, p, repair)
 	}
 	l.draw(func(s *layout.Screen) { fixview.ByHand(s, "By hand", slices.Concat(preparations(p), repair.Steps)) })
 	if !l.Interactive || l.DryRun || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
-		return outcome.Outcome{}, errNoPlan
+		return proof.Result{}, errNoPlan
 	}
-	before := outcome.BaselineOf(l.latest, p)
-	result := l.await(ctx, before, l.verificationView(p), l.Wait)
-	l.draw(func(s *layout.Screen) { fixview.Verdict(s, before, result, l.latest) })
+	before := proof.Of(l.latest, p)
+	result := l.prove(ctx, before, l.verificationView(p), l.Wait)
+	l.draw(func(s *layout.Screen) { fixview.Verdict(s, before, result, l.latest, l.Verbose) })
 	return result, nil
 }
 
@@ -181,7 +195,7 @@ func (l *Loop) HasCriticalProblem() bool {
 	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, isCritical)
 }
 
-func isCritical(p report.Problem) bool { return p.Status == checks.Critical && !outcome.IsAftermath(p) }
+func isCritical(p report.Problem) bool { return p.Status == checks.Critical && !proof.IsAftermath(p) }
 
 // nameNextProblem keeps a fixed problem from passing for a healthy cluster.
 func (l *Loop) nameNextProblem() {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -17,7 +17,7 @@ import (
 const resumeWithin = time.Hour
 
 // Resume applies the steps that a plan has left.
-func (l *Loop) Resume(ctx context.Context, id string) (outcome.Verdict, error) {
+func (l *Loop) Resume(ctx context.Context, id string) (proof.Verdict, error) {
 	record, err := l.Store.Find(id)
 	if err != nil {
 		return "", err
@@ -63,24 +63,24 @@ func (l *Loop) drawUnfinished(record *sequence.Record) {
 		s.Headline(layout.Warning, "UNFINISHED", fmt.Sprintf("Plan %s has done %d of %s", record.ID, done, checks.Count(len(record.Steps), "step")))
 		s.Gap()
 		s.Row("Problem", layout.Sentence(record.Problem.Headline))
-		if record.Problem.Judge(l.latest).Verdict == outcome.Fixed {
+		if record.Problem.Judge(proof.Observation{Report: l.latest, Repaired: record.Created}).Verdict == proof.Fixed {
 			s.Row("Note", "The problem is not reported now. To end the plan and change nothing more:")
 			s.Command("", l.undoCommand(record, "--keep"))
 		}
 	})
 }
 
-func (l *Loop) resume(ctx context.Context, record *sequence.Record) (outcome.Outcome, error) {
+func (l *Loop) resume(ctx context.Context, record *sequence.Record) (proof.Result, error) {
 	if err := l.allowRoute(ctx, record.Route(), l.resumeCommand(record)); err != nil {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	runner := l.newRunner()
 	if confirmed, err := l.confirm(ctx, runner, record, nil); !confirmed {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	unlock, err := l.lockUnchanged(record)
 	if err != nil {
-		return outcome.Outcome{}, err
+		return proof.Result{}, err
 	}
 	defer unlock()
 	view := l.View
@@ -115,7 +115,7 @@ func (l *Loop) offerResume(ctx context.Context, t *tour) {
 		l.drawUnfinished(record)
 		if l.Console.Ask(ctx, "Show the steps that are left?") {
 			result, err := l.resume(ctx, record)
-			l.note(t, result, err)
+			l.note(t, record.Problem.ID, result, err)
 		}
 		return
 	}

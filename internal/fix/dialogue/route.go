@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
@@ -51,10 +52,19 @@ func describe(route command.Route) string {
 // offerWiderView diagnoses again over SSH, if the report asks for that ahead of any plan, and the operator agrees.
 func (l *Loop) offerWiderView(ctx context.Context, p report.Problem) (widened bool, err error) {
 	route, isAsked := askedRoute(p)
-	if !isAsked || l.View.Node.SSH.On || l.View.Node.Only {
+	if !isAsked {
 		return false, nil
 	}
-	l.draw(func(s *layout.Screen) { s.Row("Access", "To find the cause, ktriage has to "+describe(route)+".") })
+	return l.widenView(ctx, route, "To find the cause")
+}
+
+// widenView asks for the nodes only once.
+func (l *Loop) widenView(ctx context.Context, route command.Route, purpose string) (widened bool, err error) {
+	if l.View.Node.SSH.On || l.View.Node.Only || l.hasOfferedNodes {
+		return false, nil
+	}
+	l.hasOfferedNodes = true
+	l.draw(func(s *layout.Screen) { s.Row("Access", purpose+", ktriage has to "+describe(route)+".") })
 	if !l.Console.Ask(ctx, "Allow that?") {
 		return false, nil
 	}
@@ -77,6 +87,20 @@ func askedRoute(p report.Problem) (command.Route, bool) {
 	} else if p.NextCommand != nil {
 		steps = append(slices.Clone(steps), *p.NextCommand)
 	}
+	return routeIn(steps)
+}
+
+// helpfulRoute returns the route to the nodes, if a problem whose plans have not helped may have its cause there.
+func helpfulRoute(rep *report.Report, p report.Problem) (command.Route, bool) {
+	if route, found := routeIn(slices.Concat(p.Steps(), p.Remedies)); found {
+		return route, true
+	}
+	isOfControlPlane := len(p.Affected.Components) > 0 || p.Component == collectors.Etcd
+	return command.Route{SSH: true}, isOfControlPlane && !rep.Cluster.IsManaged()
+}
+
+// routeIn returns the route of the first step that repeats the diagnosis over SSH.
+func routeIn(steps []report.Remedy) (command.Route, bool) {
 	for _, step := range steps {
 		if step.Diagnosis == nil || !step.Diagnosis.Route.SSH {
 			continue

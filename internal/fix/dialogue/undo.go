@@ -17,6 +17,26 @@ import (
 
 // Undo takes back the edits of a plan, by the routes that made them. An error after a change is a [txn.Failure].
 func (l *Loop) Undo(ctx context.Context, record *sequence.Record) error {
+	return l.undo(ctx, record, "Continue?")
+}
+
+// offerUndo follows a plan that has not helped.
+func (l *Loop) offerUndo(ctx context.Context, record *sequence.Record) {
+	l.draw(func(*layout.Screen) {})
+	if !l.Console.Ask(ctx, "Show how to take the plan back?") {
+		return
+	}
+	err := l.undo(ctx, record, "Take it back?")
+	if errors.Is(err, txn.ErrNotConfirmed) {
+		return
+	}
+	if err != nil {
+		l.printError(err)
+	}
+	l.refresh(ctx)
+}
+
+func (l *Loop) undo(ctx context.Context, record *sequence.Record, question string) error {
 	runner := l.newRunner()
 	if err := l.checkUndoable(runner, record); err != nil {
 		return err
@@ -33,7 +53,7 @@ func (l *Loop) Undo(ctx context.Context, record *sequence.Record) error {
 			"The problem may return: "+record.Problem.Headline+".")
 		l.addLastingSteps(s, record)
 	})
-	if confirmed, err := l.agree(ctx, false); !confirmed {
+	if confirmed, err := l.agree(ctx, question, false); !confirmed {
 		return err
 	}
 	unlock, err := l.lockUnchanged(record)

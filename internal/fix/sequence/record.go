@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 )
 
 // A Stage is how far a plan got.
@@ -53,12 +53,12 @@ type Record struct {
 	Stage   Stage     `json:"stage"`
 	Cluster Cluster   `json:"cluster"`
 	// Plan is the ID that the report gave the plan.
-	Plan    string           `json:"plan"`
-	Problem outcome.Baseline `json:"problem"`
-	Steps   []Step           `json:"steps"`
+	Plan    string      `json:"plan"`
+	Problem proof.Proof `json:"problem"`
+	Steps   []Step      `json:"steps"`
 	// ByHand are the further steps of the repair, which the operator takes.
 	ByHand  []report.Remedy `json:"byHand,omitempty"`
-	Verdict outcome.Verdict `json:"verdict,omitempty"`
+	Verdict proof.Verdict   `json:"verdict,omitempty"`
 	// FailedIn has digests of the problem's state before and after the plan, if the plan has not helped.
 	FailedIn []string  `json:"failedIn,omitempty"`
 	FailedAt time.Time `json:"failedAt,omitzero"`

@@ -96,7 +96,7 @@ func (w writer) distribution() {
 		return
 	}
 	kind := c.Distribution
-	if kind == "unknown" && c.Mode == "managed" {
+	if kind == "unknown" && c.IsManaged() {
 		kind = "a managed cluster"
 	}
 	if kind != "unknown" && (w.depth == Verbose || (c.Means != "" && w.depth == Full)) {

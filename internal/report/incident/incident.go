@@ -9,8 +9,8 @@
 // A problem without such an incident can still be an old one that is diagnosed differently. For example, one run sees an
 // expired Lease, and the next one sees the flag on which the scheduler exits. See explains.
 //
-// An incident ends when no problem continues it and the data that showed it was read again ([report.Report.Recheck]). It stays open while a later, wider problem may
-// hide it: a pod that lacks CPU is reported as one of many when all nodes are cordoned.
+// An incident ends when no problem continues it, the data that showed it was read again, and its victims have moved on
+// ([report.Report.Recheck]). For example, that of a pod that lacks CPU stays open while all nodes are cordoned.
 //
 // Reports of releases without identities are compared by check and target.
 package incident
@@ -20,7 +20,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -83,7 +82,7 @@ func begin(p sighting, parts []identity.Identity, at time.Time) report.Incident 
 	if len(parts) > 0 && len(parts) < len(p.Parts) {
 		id = parts[0].ID()
 	}
-	x := report.Incident{ID: id, State: p.state, Since: at, Until: at, Worst: p.Status, WorstAt: at, Parts: parts, Problem: p.Problem, Basis: p.basis}
+	x := report.Incident{ID: id, State: p.state, Since: at, Until: at, Worst: p.Status, WorstAt: at, Parts: parts, Problem: p.Problem, Basis: p.basis.For(parts)}
 	if p.Work == report.WorkFails {
 		x.FailedAt = at
 	}
@@ -161,6 +160,7 @@ const calm = 24 * time.Hour
 // advance makes a problem the present state of an incident. If an incident has split in two, the first problem stands for it.
 func (f *follower) advance(i int, p sighting, parts []identity.Identity) {
 	x, now := &f.all[i], f.report.StartedAt
+	p.basis = p.basis.For(parts)
 	newlyFails := p.NewlyFails(x.Problem.Work, x.Problem.Impact)
 	wasAccepted := x.State == report.IncidentAccepted && !f.continued[i]
 	if wasAccepted && f.report.LacksAcceptances && isNoWorse(p.Status, x.Worst) && !newlyFails {
@@ -187,12 +187,13 @@ func (f *follower) advance(i int, p sighting, parts []identity.Identity) {
 	if f.continued[i] {
 		x.Parts = identity.Distinct(slices.Concat(x.Parts, parts))
 		x.Basis.Causes = slices.Concat(x.Basis.Causes, p.basis.Causes)
+		x.Basis.Victims = slices.Concat(x.Basis.Victims, p.basis.Victims)
 		return
 	}
 	f.continued[i] = true
 	// A member that could not be read is still a part of it, although the problem names only the others.
 	for _, cause := range x.Basis.Causes {
-		if !IsCauseOf(p.Problem, cause.Check, cause.Target) && f.report.Recheck(report.Basis{Causes: []report.Reading{cause}}).Fate == report.FateUnread {
+		if !IsCauseOf(p.Problem, cause.Check, cause.Target) && f.report.RecheckFinding(cause).Fate == report.FateUnread {
 			p.basis.Causes = append(slices.Clip(p.basis.Causes), cause)
 		}
 	}
@@ -288,7 +289,7 @@ func (f *follower) settleRest() []Followed {
 			x.Until = f.report.StartedAt
 		case isUnseen && x.State == report.IncidentOpen:
 			x.State, x.Change = report.IncidentUnseen, report.Unseen
-		case isUnseen, fate == report.FateUnlisted && f.mayBeHidden(x.Incident):
+		case !x.Recheck.HasEnded():
 		default:
 			if x.State != report.IncidentAccepted {
 				x.Change = report.Gone
@@ -305,15 +306,4 @@ func (f *follower) settleRest() []Followed {
 // isSymptomNow reports whether an incident goes on as a symptom of another problem.
 func (f *follower) isSymptomNow(x report.Incident) bool {
 	return slices.ContainsFunc(present(f.report), func(p sighting) bool { return intersect(x.Parts, p.Effects) })
-}
-
-// mayBeHidden reports whether the check of an incident is busy with something that has begun since it was last seen.
-func (f *follower) mayBeHidden(x report.Incident) bool {
-	isYoung := func(y report.Young) bool { return y.Check == x.Problem.Check }
-	isWiderAndLater := func(other Followed) bool {
-		isWide := other.Problem.Identity.Owner.Kind != identity.KindWorkload || other.Problem.Check != x.Problem.Check
-		isPresent := other.State == report.IncidentOpen && other.Until.Equal(f.report.StartedAt)
-		return isPresent && other.Since.After(x.Until) && other.Worst == checks.Critical && isWide && other.Problem.Involves(x.Problem.Check)
-	}
-	return slices.ContainsFunc(f.report.Young, isYoung) || slices.ContainsFunc(f.all, isWiderAndLater)
 }

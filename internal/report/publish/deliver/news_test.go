@@ -13,7 +13,9 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
+	waiting "github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 	rt "github.com/ktriage/ktriage/internal/report/reporttest"
@@ -37,7 +39,16 @@ func pending(names ...string) report.Problem {
 	for _, name := range names {
 		owners = append(owners, condition.Ref{Kind: identity.KindWorkload, Namespace: "dev", Name: name})
 	}
-	return problemOf("scheduler-unschedulable-pods", "pods", checks.Warning, "pods-unschedulable/resources", owners...)
+	p := problemOf("scheduler-unschedulable-pods", "pods", checks.Warning, "pods-unschedulable/resources", owners...)
+	for _, name := range names {
+		p.Victims = append(p.Victims, victim(name, "resources"))
+	}
+	return p
+}
+
+func victim(name, obstacle string) waiting.Victim {
+	workload := waiting.Workload{Kind: "Deployment", Namespace: "dev", Name: name, Pods: 1}
+	return waiting.Victim{Workload: workload, Turn: waiting.Unschedulable, Obstacle: obstacle}
 }
 
 func slowDisk(status checks.Status, nodes ...string) report.Problem {
@@ -69,8 +80,16 @@ func (s *series) next(run scheduledRun) *Payload {
 	s.runs++
 	r := rt.RunAt((time.Duration(s.runs) * 15 * time.Minute).String(), run.problems...)
 	r.Accepted = run.accepted
+	r.Victims.IsComplete = !run.seesNothing
+	for _, p := range slices.Concat(run.problems, run.accepted) {
+		r.Victims.List = append(r.Victims.List, p.Victims...)
+	}
 	for _, check := range []checks.ID{"scheduler-unschedulable-pods", "lease-expired", "host-flag"} {
 		r.Findings = append(r.Findings, report.Finding{Check: check, Target: rt.Target("other"), Status: checks.OK})
+	}
+	if len(run.problems) > 0 && run.problems[0].Identity.Cause == "pods-unschedulable/cordoned" {
+		sign := function.Sign{Check: run.problems[0].Check, Target: run.problems[0].Target, State: function.Fails}
+		r.Functions = []function.Status{{Name: function.Schedule, State: function.Fails, Evidence: []function.Sign{sign}}}
 	}
 	if run.seesNothing {
 		r.Findings = []report.Finding{}
@@ -98,13 +117,16 @@ var announcement = regexp.MustCompile("(?m)^(NEW|WORSE|ENDED|UNKNOWN|BEGAN AND E
 
 func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 	cordoned := problemOf("scheduler-unschedulable-pods", "pods", checks.Critical, "pods-unschedulable/cordoned", condition.Ref{Kind: condition.RefNode})
+	cordoned.Victims = []waiting.Victim{victim("trainer", "cordon")}
 	scheduler := condition.Ref{Kind: condition.RefProcess, Program: condition.Scheduler, Node: "cp-1"}
 	lease := problemOf("lease-expired", "leases/scheduler", checks.Critical, "process-down", scheduler)
 	lease.Confidence = diagnose.SymptomOnly
 	flag := problemOf("host-flag", "host/scheduler", checks.Critical, "config-invalid", scheduler)
 	flag.Effects = lease.Parts
 	old := pending("trainer")
-	old.ID, old.Identity, old.Parts = "", report.Identity{}, nil
+	old.ID, old.Identity, old.Parts, old.Victims = "", report.Identity{}, nil, nil
+	released := pending("trainer")
+	released.Victims = nil
 	warning, critical := checks.Warning, checks.Critical
 	explaining := slowDisk(warning, "cp-1")
 	explaining.Effects = pending("trainer").Parts
@@ -162,6 +184,7 @@ func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 		"the stored report is from a release without identities": {
 			[]report.Problem{old}, []scheduledRun{seeing(pending("trainer")), seeing(cordoned)}, []string{"", "NEW"},
 		},
+		"it is from a release without victims": {[]report.Problem{released}, []scheduledRun{seeing(cordoned)}, []string{"NEW"}},
 		"an accepted warning is critical for a while": {
 			nil,
 			[]scheduledRun{

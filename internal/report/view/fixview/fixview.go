@@ -6,13 +6,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
-	"github.com/ktriage/ktriage/internal/report/outcome"
+	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -130,28 +132,48 @@ func Output(s *layout.Screen, lead, text string) {
 // Counter is the lead of a step that runs, such as "  1/3  ".
 func Counter(number, total int) string { return fmt.Sprintf("  %d/%d  ", number, total) }
 
-// Verdict says whether a problem is gone, and how that is known. after is nil if the cluster could not be diagnosed.
-func Verdict(s *layout.Screen, before outcome.Baseline, o outcome.Outcome, after *report.Report) {
-	state := strings.ToUpper(string(o.Verdict))
-	switch o.Verdict {
-	case outcome.Fixed:
-		s.Headline(layout.Good, state, "The problem is gone")
-	case outcome.NotFixed:
-		s.Headline(layout.Critical, state, answer.OfProblem(after, *o.Remaining, answer.Brief).Headline)
-	case outcome.CannotTell:
-		s.Headline(layout.Unknown, state, "Nothing shows that the problem is gone")
+// Trial says what ktriage writes after a plan, in order to test it.
+func Trial(s *layout.Screen, x proof.Proof, namespace string) {
+	switch stages := x.Stages(); {
+	case slices.Contains(stages, canary.Deployed):
+		s.Row("Test", "Afterwards, ktriage creates and deletes a small pod in namespace "+namespace+".")
+	case slices.Contains(stages, canary.Written):
+		s.Row("Test", "Afterwards, ktriage creates and deletes a ConfigMap in namespace "+namespace+".")
+	default:
+		s.Row("Test", "Afterwards, ktriage requests a token in namespace "+namespace+".")
 	}
+}
+
+var tones = map[proof.Verdict]layout.Tone{
+	proof.Fixed: layout.Good, proof.Improved: layout.Warning, proof.NotFixed: layout.Critical, proof.CannotTell: layout.Unknown,
+}
+
+// Verdict gives the result of a proof. With verbose, it lists all tests that have passed.
+func Verdict(s *layout.Screen, x proof.Proof, r proof.Result, after *report.Report, verbose bool) {
+	headline, rest := layout.Capitalize(r.Evidence[0]), r.Evidence[1:]
+	switch {
+	case r.Verdict == proof.Fixed && r.Took > 0:
+		headline += " (" + checks.Span(max(r.Took, time.Second).Round(time.Second)) + ")"
+	case r.Verdict == proof.CannotTell:
+		headline, rest = "Nothing shows that the problem is gone", r.Evidence
+	case r.IsCauseGone:
+		headline, rest = "The repair has removed its cause, but a second fault is in the way", r.Evidence[:1]
+	case r.Remaining != nil:
+		headline, rest = answer.OfProblem(after, *r.Remaining, answer.Brief).Headline, r.Evidence[:1]
+	}
+	s.Headline(tones[r.Verdict], strings.ToUpper(string(r.Verdict)), headline)
 	s.Gap()
-	if o.Remaining == nil || o.Remaining.ID != before.ID {
-		s.Row("Was", layout.Sentence(before.Headline))
-	}
-	if o.Verdict == outcome.NotFixed {
-		Cause(s, after, *o.Remaining)
+	if r.Verdict == proof.Fixed && !verbose {
 		return
 	}
 	var sentences []string
-	for _, clause := range o.Evidence {
-		sentences = append(sentences, layout.Sentence(clause))
+	for _, clause := range rest {
+		if r.Remaining == nil || clause != r.Remaining.Root().Headline() {
+			sentences = append(sentences, layout.Sentence(clause))
+		}
 	}
 	s.Row("Evidence", sentences...)
+	if r.Remaining != nil {
+		Cause(s, after, *r.Remaining)
+	}
 }

@@ -1,0 +1,121 @@
+package dialogue
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/run"
+)
+
+// A trial runs the canaries of a proof in the background, until all their stages are done. A nil one runs none.
+type trial struct {
+	end    func()
+	signal chan struct{}
+
+	mu     sync.Mutex
+	latest []canary.Result
+}
+
+// triesFunctions reports whether the proof of a repair writes test objects.
+func (l *Loop) triesFunctions(x proof.Proof) bool {
+	return l.RunCanary != nil && !l.View.Node.Only && len(x.Stages()) > 0
+}
+
+func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
+	if !l.triesFunctions(x) {
+		return nil
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	t := &trial{signal: make(chan struct{}, 1)}
+	var running sync.WaitGroup
+	var left []canary.Result
+	running.Go(func() {
+		for {
+			results := l.runCanaries(ctx, x)
+			left = append(left, slices.DeleteFunc(slices.Clone(results), func(r canary.Result) bool { return r.Left == "" })...)
+			if ctx.Err() != nil {
+				return
+			}
+			t.publish(results)
+			if areDone(results, x.Stages()) || run.Sleep(ctx, time.Second) != nil {
+				return
+			}
+		}
+	})
+	t.end = func() {
+		cancel()
+		running.Wait() // a canary deletes its objects even then
+		if len(left) > 0 {
+			l.Console.Note("objects with the label %s may remain in namespace %s, until the next repair or probe: %s",
+				collectors.CanaryLabel, left[0].Namespace, left[0].Left)
+		}
+	}
+	return t
+}
+
+// stop waits until the test objects are deleted.
+func (t *trial) stop() {
+	if t != nil {
+		t.end()
+	}
+}
+
+// runCanaries runs one on each of the proof's nodes, or one on any node.
+func (l *Loop) runCanaries(ctx context.Context, x proof.Proof) []canary.Result {
+	if l.Cluster() != l.diagnosedCluster { // somebody has switched the kubeconfig's context
+		return []canary.Result{{}}
+	}
+	nodes := x.Nodes
+	if len(nodes) == 0 {
+		nodes = []string{""}
+	}
+	results := make([]canary.Result, len(nodes))
+	var all sync.WaitGroup
+	for i, node := range nodes {
+		all.Go(func() { results[i] = l.RunCanary(ctx, x.Stages(), node) })
+	}
+	all.Wait()
+	return results
+}
+
+func areDone(results []canary.Result, stages []canary.Stage) bool {
+	for _, r := range results {
+		if slices.ContainsFunc(stages, func(s canary.Stage) bool { return r.Step(s).Outcome != canary.Done }) {
+			return false
+		}
+	}
+	return true
+}
+
+func (t *trial) publish(results []canary.Result) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.latest = results
+	select {
+	case t.signal <- struct{}{}:
+	default:
+	}
+}
+
+// results returns those of the latest canaries that have finished, or reports that the first are still running.
+func (t *trial) results() (latest []canary.Result, isAwaited bool) {
+	if t == nil {
+		return nil, false
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.latest, t.latest == nil
+}
+
+// finished receives when there are new results.
+func (t *trial) finished() <-chan struct{} {
+	if t == nil {
+		return nil
+	}
+	return t.signal
+}

@@ -1,0 +1,166 @@
+package dialogue
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/run"
+)
+
+const (
+	// stateWindow is the shortest window of a diagnosis, and rateWindow the shortest that shows a rate.
+	stateWindow = time.Second
+	rateWindow  = 5 * time.Second
+	// diagnoseEvery is how often a failing proof gets a whole diagnosis, which looks for what makes it fail.
+	diagnoseEvery = 10 * time.Second
+	// settleTime is how long an obstacle must stay before ktriage gives up. It outlasts the 15 seconds of a leader's Lease.
+	settleTime = 20 * time.Second
+	// longestPause is the most time between two looks.
+	longestPause = 5 * time.Second
+)
+
+// A watch follows the proof of one repair.
+type watch struct {
+	*Loop
+	proof    proof.Proof
+	view     run.DoctorOptions
+	repaired time.Time
+	trial    *trial
+
+	diagnosed time.Time // the latest whole diagnosis
+	// obstacle is what has kept the proof from passing in each whole diagnosis since obstacleSince.
+	obstacle      string
+	obstacleSince time.Time
+}
+
+// prove watches a proof until it has passed, cannot pass, or the time is up. It looks at least once.
+//
+// While a test fails, most looks run only the proof's own checks. The result always comes from a whole diagnosis. That is
+// also a second look, which catches a fault that returns at once, such as a webhook that a GitOps controller creates again.
+func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions, limit time.Duration) proof.Result {
+	w := watch{Loop: l, proof: x, view: watchingView(view, x), repaired: l.Console.Now()}
+	w.diagnosed = w.repaired
+	if limit > 0 {
+		w.trial = l.startTrial(ctx, x)
+		defer w.trial.stop()
+	}
+	defer l.Console.EraseProgress()
+	l.progress("checking whether the problem is gone")
+	var result proof.Result
+	var said string
+	for looks := 0; ; looks++ {
+		elapsed := l.Console.Now().Sub(w.repaired)
+		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
+		mayHavePassed := looks > 0 && result.Verdict != proof.NotFixed
+		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
+		result = w.look(ctx, isWhole)
+		if isLast || ctx.Err() != nil || (isWhole && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
+			result.Took = l.Console.Now().Sub(w.repaired)
+			return result
+		}
+		if result.Verdict == proof.Fixed || elapsed >= limit {
+			continue
+		}
+		if now := result.Evidence[0]; now != said || l.Console.ShowsProgress() {
+			said = now
+			l.progress("waiting for up to %s: %s", checks.Span(limit), said)
+		}
+		w.pause(ctx, min(elapsed/10, longestPause))
+	}
+}
+
+// watchingView returns the view of a whole diagnosis after a repair.
+func watchingView(view run.DoctorOptions, x proof.Proof) run.DoctorOptions {
+	switch {
+	case !x.NeedsWindow:
+		view.Source.Window = stateWindow
+	case !view.Source.WindowSet:
+		view.Source.Window = rateWindow
+	}
+	view.Source.WindowSet = true
+	view.Source.Logs = view.Source.Logs || (x.ReadsLogs && !view.Source.NoFollowUp)
+	view.Node.SSH.Revisit = x.Viewpoints
+	needsProbe := slices.Contains(x.Functions, function.Services) || slices.Contains(x.Functions, function.DNS)
+	view.Source.Probe.On = view.Source.Probe.On && needsProbe
+	return view
+}
+
+func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
+	view := w.view
+	if !isWhole {
+		view.Checks = w.proof.Checks(view.Checks)
+		view.Source.NoFollowUp = view.Source.NoFollowUp || !w.proof.ReadsLogs
+		view.Source.Logs = view.Source.Logs && w.proof.ReadsLogs
+		view.Node.SSH.On = view.Node.SSH.On && len(w.proof.Viewpoints) > 0
+	}
+	rep, err := w.see(ctx, view)
+	if err != nil {
+		return proof.Result{Verdict: proof.CannotTell, Evidence: []string{"the diagnosis has no result: " + err.Error()}}
+	}
+	seen := proof.Observation{Report: rep, Repaired: w.repaired}
+	seen.Canaries, seen.AwaitsCanary = w.trial.results()
+	result := w.proof.Judge(seen)
+	if isWhole {
+		w.latest, w.diagnosed = rep, w.Console.Now()
+	} else {
+		result.Remaining = nil // a few checks do not show the cause
+	}
+	return result
+}
+
+// cannotPass takes the result of each whole diagnosis. It reports whether one obstacle has stayed that will not end by itself.
+func (w *watch) cannotPass(result proof.Result) bool {
+	var obstacle string
+	switch p := result.Remaining; {
+	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal():
+		obstacle = string(result.Verdict)
+	case p != nil && needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
+		obstacle = p.ID
+	}
+	if now := w.Console.Now(); obstacle != w.obstacle {
+		w.obstacle, w.obstacleSince = obstacle, now
+	}
+	return obstacle != "" && w.Console.Now().Sub(w.obstacleSince) >= settleTime
+}
+
+func needsRepair(p report.Problem) bool {
+	hasCause := p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely
+	return hasCause && !p.CauseEnded && !p.Dormant
+}
+
+// pause ends early when a canary finishes.
+func (w *watch) pause(ctx context.Context, d time.Duration) {
+	const shortest = 200 * time.Millisecond // for looks that fail at once, as against a closed port
+	select {
+	case <-ctx.Done():
+	case <-w.trial.finished():
+	case <-time.After(max(d, shortest)):
+	}
+}
+
+// progress writes a line that a terminal erases again.
+func (l *Loop) progress(format string, args ...any) {
+	if l.Console.ShowsProgress() {
+		l.Console.ProgressNote(format, args...)
+	} else {
+		l.Console.Note(format, args...)
+	}
+}
+
+// verificationView returns the view with what the problem's own verification reads besides.
+func (l *Loop) verificationView(p report.Problem) run.DoctorOptions {
+	view := l.View
+	for _, step := range p.Steps() {
+		if d := step.Diagnosis; d != nil && step.Role == checks.Verify {
+			view.Deep = view.Deep || d.Deep
+			view.Source.Logs = view.Source.Logs || (d.Logs && !view.Source.NoFollowUp)
+		}
+	}
+	return view
+}

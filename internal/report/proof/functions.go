@@ -1,0 +1,148 @@
+package proof
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// stages has the stages of the canary that try a function. The last one decides. Other functions are only observed.
+var stages = map[function.Function][]canary.Stage{
+	function.Write:        {canary.Written},
+	function.Authenticate: {canary.Issued, canary.Authenticated},
+	function.Admit:        {canary.Deployed, canary.Created},
+	function.Reconcile:    {canary.Deployed, canary.Created},
+	function.Schedule:     {canary.Deployed, canary.Created, canary.Scheduled},
+	function.StartPods:    {canary.Deployed, canary.Created, canary.Scheduled, canary.Ready},
+}
+
+// successes say that a function works, in the order in which one implies more than the next.
+var successes = []struct {
+	function.Function
+	text string
+}{
+	{function.StartPods, "new pods start"},
+	{function.Schedule, "new pods are scheduled"},
+	{function.Admit, "new pods are admitted"},
+	{function.Reconcile, "controllers act on changes"},
+	{function.Write, "the cluster accepts changes"},
+	{function.Read, "the API server answers"},
+	{function.Authenticate, "clients can authenticate"},
+	{function.Services, "Services work"},
+	{function.DNS, "cluster DNS answers"},
+	{function.ReachKubelets, "kubectl logs works"},
+	{function.Redundancy, "the control plane is redundant"},
+}
+
+// dependents are the functions that stop with the API server, and may stay down after it is back.
+var dependents = []function.Function{function.Write, function.Reconcile, function.Schedule, function.StartPods}
+
+// maxNodes is on how many nodes a test pod is started.
+const maxNodes = 3
+
+func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []function.Function) {
+	isAPIDown := slices.Contains(stopped, function.Read) || slices.Contains(stopped, function.Write)
+	for _, f := range rep.Functions {
+		hasOtherFault := slices.ContainsFunc(rep.Problems, func(other report.Problem) bool {
+			return other.ID != p.ID && f.State == function.Fails && other.Impairs(f)
+		})
+		if !p.Impairs(f) && (!isAPIDown || !slices.Contains(dependents, f.Name) || hasOtherFault) {
+			continue
+		}
+		x.Functions = append(x.Functions, f.Name)
+		if f.Name == function.StartPods && f.State == function.Impaired && !isAPIDown {
+			x.Nodes = badNodes(f, p)
+		}
+	}
+}
+
+// badNodes returns the nodes on which a function is bad, and that a problem names.
+func badNodes(f function.Status, p report.Problem) (nodes []string) {
+	named := []string{p.Subject.Node, p.Identity.Owner.Node}
+	for _, part := range slices.Concat(p.Parts, p.Effects) {
+		named = append(named, part.Owner.Node)
+	}
+	for _, n := range f.Nodes {
+		if n.State.Bad() && slices.Contains(named, n.Node) && len(nodes) < maxNodes {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
+}
+
+// Stages returns the stages of the canary that try the proof's functions. There may be none.
+func (x Proof) Stages() (all []canary.Stage) {
+	for _, f := range x.Functions {
+		for _, stage := range stages[f] {
+			if !slices.Contains(all, stage) {
+				all = append(all, stage)
+			}
+		}
+	}
+	return all
+}
+
+func (x Proof) testFunctions(seen Observation) (all []Test) {
+	for _, success := range successes {
+		if !slices.Contains(x.Functions, success.Function) {
+			continue
+		}
+		t := x.testFunction(success.Function, seen)
+		t.Kind, t.function = OfFunction, success.Function
+		if t.State == Passes {
+			t.Text, t.isWork = success.text, true
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+func (x Proof) testFunction(f function.Function, seen Observation) Test {
+	observed := x.observe(f, seen.Report)
+	switch {
+	case stages[f] == nil:
+		return observed
+	case len(seen.Canaries) > 0:
+		if tried := x.try(f, seen.Canaries); tried.State != Idle {
+			return tried
+		}
+	case seen.AwaitsCanary && observed.State != Fails:
+		return Test{State: Pending, Text: "the test of " + f.Noun() + " has not finished"}
+	}
+	return observed
+}
+
+// try reads the canaries. A stage that failed for the sake of another function leaves this one untried.
+func (x Proof) try(f function.Function, canaries []canary.Result) Test {
+	for _, result := range canaries {
+		for i, stage := range stages[f] {
+			step := result.Step(stage)
+			isOwn := i == len(stages[f])-1 || f == function.Admit || f == function.Authenticate
+			switch {
+			case step.Outcome == canary.Done:
+			case isOwn && (step.Outcome == canary.Failed || step.Outcome == canary.Flaky):
+				return Test{State: Fails, Text: "the test of " + f.Noun() + " failed: " + step.Detail}
+			default:
+				return Test{State: Idle}
+			}
+		}
+	}
+	return Test{State: Passes}
+}
+
+// observe reads the state of a function from a report. If it is only impaired, the findings say whether this problem does that.
+func (x Proof) observe(name function.Function, rep *report.Report) Test {
+	i := slices.IndexFunc(rep.Functions, func(f function.Status) bool { return f.Name == name })
+	if i < 0 {
+		return Test{State: Unknown, Text: name.Noun() + " could not be tested"}
+	}
+	switch f := rep.Functions[i]; {
+	case f.State == function.Fails:
+		return Test{State: Fails, Text: f.Summary}
+	case f.State == function.Works && (f.LastSuccess.IsZero() || f.LastSuccess.After(x.Since)):
+		return Test{State: Passes}
+	}
+	return Test{State: Unknown, Text: name.Noun() + " could not be tested"}
+}

@@ -1,0 +1,68 @@
+package proof
+
+import (
+	"fmt"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+const (
+	// nearUsual is how many times its usual value a latency may be. Below unnoticed, the ratio does not matter.
+	nearUsual = 3
+	unnoticed = 0.025
+	// fast stands in for an unknown usual value. It is an eighth of the SLO of Kubernetes for API calls.
+	fast = 0.125
+)
+
+var subjects = map[budget.Work]string{
+	budget.Write: "API writes take", budget.Read: "API reads take", budget.Schedule: "scheduling a pod takes", budget.Sync: "a controller's sync takes",
+}
+
+func (x *Proof) addLatency(p report.Problem) {
+	if p.Budget == nil || p.Budget.Seconds <= limitOf(*p.Budget) {
+		return
+	}
+	slow := *p.Budget
+	slow.Parts = nil
+	x.Latency, x.NeedsWindow = &slow, true
+}
+
+// limitOf returns the mean latency up to which the work counts as recovered.
+func limitOf(b budget.Budget) float64 {
+	if b.UsualSeconds == 0 {
+		return fast
+	}
+	return max(nearUsual*b.UsualSeconds, unnoticed)
+}
+
+func (x Proof) testLatency(seen Observation) []Test {
+	if x.Latency == nil {
+		return nil
+	}
+	was := *x.Latency
+	t := Test{Kind: OfLatency, State: Idle} // a workqueue that has drained has no budget
+	if was.Work.Verb() != "" {
+		t.State, t.Text = Unseen, "the latency of "+was.Target.String()+" could not be measured"
+	}
+	for _, now := range seen.Report.Budgets {
+		if now.Work != was.Work || now.Queue != was.Queue || !now.Target.Is(was.Target) {
+			continue
+		}
+		t.Text = fmt.Sprintf("%s %s (before: %s", subjects[was.Work], checks.Seconds(now.Seconds), checks.Seconds(was.Seconds))
+		if was.UsualSeconds > 0 {
+			t.Text += ", usually " + checks.Seconds(was.UsualSeconds)
+		}
+		t.Text += ")"
+		switch {
+		case now.Seconds <= limitOf(was):
+			t.State, t.isWork = Passes, true
+		case now.Seconds <= was.Seconds/2:
+			t.State = Better
+		default:
+			t.State = Fails
+		}
+	}
+	return []Test{t}
+}

@@ -1,0 +1,84 @@
+// Package proof says whether a repair has ended a problem. A proof is a set of tests that fail before the repair and
+// must pass after it. There are four kinds:
+//
+//   - A finding ends, such as a Lease that is not renewed or a namespace that is not deleted (findings.go).
+//   - A function works, such as scheduling. Where it can, ktriage tries it with a test pod (functions.go).
+//   - The pods that were held up move on (victims.go).
+//   - A latency is back near its usual value (latency.go).
+//
+// The tests alone give the result. Other problems of a later report only explain a test that fails.
+package proof
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// A Proof has the tests of one problem. The journal of a plan stores it. Those of release ad59c553 have only the ID,
+// the headline, the causes, the viewpoints and the functions.
+type Proof struct {
+	ID       string `json:"id"`
+	Headline string `json:"headline"`
+	// Since is the time of the diagnosis.
+	Since time.Time `json:"since,omitzero"`
+
+	// Causes are the problem's root finding, and then those of the same fault on other targets. States are symptoms.
+	Causes []Finding `json:"causes"`
+	States []Finding `json:"states,omitempty"`
+	// Viewpoints are the nodes from within which those findings are tested.
+	Viewpoints []string `json:"viewpoints,omitempty"`
+	// ReadsLogs is set if nothing but a log shows the problem.
+	ReadsLogs bool `json:"readsLogs,omitempty"`
+
+	Functions []function.Function `json:"functions,omitempty"`
+	// Nodes are those on which pods did not start, if they did on others.
+	Nodes []string `json:"nodes,omitempty"`
+
+	Victims []pending.Victim `json:"victims,omitempty"`
+	// IsOutage says that a function failed altogether. Its victims may then have faults of their own.
+	IsOutage bool `json:"isOutage,omitempty"`
+
+	// Latency is the slow work, without its parts.
+	Latency *budget.Budget `json:"latency,omitempty"`
+	// NeedsWindow says that a test rests on a rate, which one sample does not show.
+	NeedsWindow bool `json:"needsWindow,omitempty"`
+}
+
+// Of returns the proof of one of a report's problems.
+func Of(rep *report.Report, p report.Problem) Proof {
+	stopped := rep.StoppedFunctions(p)
+	x := Proof{ID: p.ID, Headline: p.Root().Headline(), Since: rep.StartedAt, Victims: p.Victims, IsOutage: len(stopped) > 0}
+	x.addFunctions(rep, p, stopped)
+	x.addLatency(p)
+	x.addFindings(rep, p)
+	return x
+}
+
+// Checks returns those of some checks that the tests read.
+func (x Proof) Checks(all []*checks.Check) []*checks.Check {
+	if x.NeedsWindow || x.ReadsLogs { // other checks decide whether a client is sampled, or a log is read
+		return all
+	}
+	isUnneeded := func(c *checks.Check) bool {
+		tested, isOfFunction := function.Of(c.Observes)
+		switch {
+		case slices.ContainsFunc(x.findings(), func(f Finding) bool { return f.Check == c.ID }):
+			return false
+		case isOfFunction:
+			return !slices.Contains(x.Functions, tested)
+		}
+		return len(x.Victims) == 0 || !pending.ReadsVictims(c.Needs)
+	}
+	return slices.DeleteFunc(slices.Clone(all), isUnneeded)
+}
+
+// IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.
+func IsAftermath(p report.Problem) bool {
+	return p.Status == checks.Warning && p.Dormant && p.CauseEnded
+}

@@ -1,0 +1,246 @@
+package proof
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+var (
+	repaired = time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
+	target   = collectors.Target{Component: collectors.Scheduler, Name: "pods"}
+)
+
+// A state builds a report.
+type state struct{ report.Report }
+
+func at(sinceRepair time.Duration) *state {
+	return &state{report.Report{StartedAt: repaired.Add(sinceRepair), Victims: pending.Victims{IsComplete: true}}}
+}
+
+// problem adds a critical problem, whose ID is also the cause in its identity.
+func (s *state) problem(id string, check checks.ID, victims ...pending.Victim) *state {
+	s.Problems = append(s.Problems, report.Problem{
+		ID: id, Check: check, Target: target, Status: checks.Critical, Summary: id, Confidence: diagnose.Confirmed, Victims: victims,
+	})
+	parts := []report.Identity{{Cause: identity.Cause(id)}}
+	s.Findings = append(s.Findings, report.Finding{Check: check, Target: target, Status: checks.Critical, Summary: id, Parts: parts})
+	return s.waiting(victims...)
+}
+
+func (s *state) waiting(victims ...pending.Victim) *state {
+	s.Victims.List = append(s.Victims.List, victims...)
+	return s
+}
+
+func (s *state) finding(check checks.ID, status checks.Status) *state {
+	s.Findings = append(s.Findings, report.Finding{Check: check, Target: target, Status: status, Summary: "its summary"})
+	return s
+}
+
+// function sets the state of a function, with the last problem as its evidence.
+func (s *state) function(name function.Function, is function.State) *state {
+	f := function.Status{Name: name, State: is, Summary: name.Noun() + " " + string(is)}
+	if is.Bad() {
+		f.Evidence = []function.Sign{{Check: s.Problems[len(s.Problems)-1].Check, Target: target, State: is}}
+	}
+	s.Functions = append(s.Functions, f)
+	return s
+}
+
+func (s *state) with(change func(*report.Report)) *state {
+	change(&s.Report)
+	return s
+}
+
+// proof returns that of the first problem, as a journal stores it.
+func (s *state) proof(t *testing.T) (stored Proof) {
+	t.Helper()
+	text, err := json.Marshal(Of(&s.Report, s.Problems[0]))
+	if err == nil {
+		err = json.Unmarshal(text, &stored)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stored
+}
+
+func victim(name string, turn pending.Turn, obstacle string) pending.Victim {
+	return pending.Victim{Workload: pending.Workload{Kind: "Deployment", Namespace: "shop", Name: name, Pods: 2}, Turn: turn, Obstacle: obstacle}
+}
+
+// canaryUpTo returns a canary whose stages are done, up to one that has an outcome.
+func canaryUpTo(last canary.Stage, outcome canary.Outcome) canary.Result {
+	var r canary.Result
+	for _, stage := range []canary.Stage{canary.Written, canary.Deployed, canary.Created, canary.Scheduled, canary.Ready} {
+		if stage == last {
+			r.Steps = append(r.Steps, canary.Step{Stage: stage, Outcome: outcome, Detail: "its detail"})
+			break
+		}
+		r.Steps = append(r.Steps, canary.Step{Stage: stage, Outcome: canary.Done})
+	}
+	return r
+}
+
+func expect(t *testing.T, name string, x Proof, after *state, want Verdict, evidence string, canaries ...canary.Result) Result {
+	t.Helper()
+	got := x.Judge(Observation{Report: &after.Report, Repaired: repaired, Canaries: canaries})
+	if got.Verdict != want || !strings.Contains(got.Evidence[0], evidence) {
+		t.Errorf("%s: got %q with %q, want %q with %q", name, got.Verdict, got.Evidence, want, evidence)
+	}
+	return got
+}
+
+func TestAFindingMustEnd(t *testing.T) {
+	x := at(-time.Minute).problem("stale-ca", "webhook").proof(t)
+	expect(t, "its check passes", x, at(0).finding("webhook", checks.OK), Fixed, "its summary")
+	expect(t, "another cause has its target", x, at(0).problem("slow", "webhook"), Fixed, "the cause is gone")
+	expect(t, "another problem", x, at(0).finding("webhook", checks.OK).problem("quota", "failed-create"), Fixed, "its summary")
+	expect(t, "it is still there", x, at(0).problem("stale-ca", "webhook"), NotFixed, "stale-ca")
+	expect(t, "its check did not run", x, at(0), CannotTell, "was not run")
+	expect(t, "its check lacks data", x, at(0).finding("webhook", checks.Unknown), CannotTell, "has no result")
+
+	suppressed := at(0).finding("webhook", checks.Suppressed)
+	suppressed.Findings[0].Suppressed = &report.SuppressedBy{}
+	expect(t, "it was suppressed", x, suppressed, CannotTell, "suppresses")
+
+	young := at(0).finding("webhook", checks.OK)
+	young.Young = []report.Young{{Check: "webhook", Target: target}}
+	expect(t, "it has begun again", x, young, CannotTell, "")
+}
+
+func TestAnUncordonIsFixedAlthoughAPodWantsAGPU(t *testing.T) {
+	web, train := victim("web", pending.Unschedulable, "cordon"), victim("train", pending.Unschedulable, "cordon")
+	x := at(-time.Minute).problem("cordon", "unschedulable", web, train).function(function.Schedule, function.Fails).proof(t)
+	after := at(0).problem("gpu", "unschedulable", victim("train", pending.Unschedulable, "gpu"))
+	expect(t, "the test pod is scheduled", x, after, Fixed, "2 of the 4 pods that waited have moved on", canaryUpTo(canary.Scheduled, canary.Done))
+	expect(t, "it is not", x, after, NotFixed, "the test of scheduling failed", canaryUpTo(canary.Scheduled, canary.Failed))
+}
+
+func TestADeletedAPIServiceIsFixedOnceTheNamespaceIsGone(t *testing.T) {
+	before := at(-time.Minute).problem("no-backend", "apiservice").finding("namespace", checks.Warning)
+	before.Findings[1].Subject = condition.Ref{Kind: "Namespace", Name: "old"}
+	before.Problems[0].Symptoms = []report.Symptom{{Check: "namespace", Target: target, Status: checks.Warning, Condition: condition.DeletionStuck}}
+	x := before.proof(t)
+	nothingToCheck := func() *state { return at(0).finding("apiservice", checks.OutOfScope) }
+	expect(t, "gone", x, nothingToCheck().finding("namespace", checks.OutOfScope), Fixed, "Namespace old is deleted")
+	expect(t, "still there", x, nothingToCheck().finding("namespace", checks.Warning), NotFixed, "its summary")
+}
+
+func TestASecondFaultIsNotFixed(t *testing.T) {
+	before := at(-time.Minute).problem("flag", "start").function(function.Reconcile, function.Fails)
+	before.Findings[0].Logged = true
+	x := before.proof(t)
+	after := at(0).finding("start", checks.OK).problem("rbac", "denied").function(function.Reconcile, function.Fails)
+	got := expect(t, "no pod is created", x, after, NotFixed, "the test of controllers failed", canaryUpTo(canary.Created, canary.Failed))
+	if !got.IsCauseGone || got.Remaining == nil || got.Remaining.ID != "rbac" {
+		t.Errorf("got %+v, want the second fault", got)
+	}
+	expect(t, "a silent log", x, at(0).finding("start", checks.OK), CannotTell, "controllers could not be tested")
+	expect(t, "a log with old errors", x, at(0).problem("flag", "start"), Fixed, "controllers act", canaryUpTo(canary.Created, canary.Done))
+}
+
+func TestAnOutageOfTheAPIEndsOncePodsStart(t *testing.T) {
+	before := at(-time.Minute).problem("flag", "start").function(function.Write, function.Fails).
+		function(function.Schedule, function.Unknown).function(function.StartPods, function.Unknown)
+	x := before.proof(t)
+	after := at(0).finding("start", checks.OK)
+	expect(t, "all work", x, after, Fixed, "new pods start", canaryUpTo(canary.Ready, canary.Done))
+	expect(t, "the scheduler stays down", x, after, NotFixed, "scheduling failed", canaryUpTo(canary.Scheduled, canary.Failed))
+	expect(t, "a policy refuses the pod", x, after, Fixed, "the cluster accepts changes", canaryUpTo(canary.Deployed, canary.Refused))
+	if got := x.Judge(Observation{Report: &after.Report, AwaitsCanary: true}); got.Verdict != CannotTell || got.IsFinal() {
+		t.Errorf("before the canary has finished: got %+v", got)
+	}
+}
+
+func TestVictimsMustMoveOn(t *testing.T) {
+	web, cart := victim("web", pending.NotCreated, "quota"), victim("cart", pending.NotCreated, "quota")
+	x := at(-time.Minute).problem("quota", "failed-create", web, cart).proof(t)
+	after := func(elapsed time.Duration, victims ...pending.Victim) *state {
+		return at(elapsed).finding("failed-create", checks.OK).waiting(victims...)
+	}
+	noNode := func(name string) pending.Victim { return victim(name, pending.Unschedulable, "cpu") }
+	pulling := victim("web", pending.Starting, "")
+	expect(t, "all run", x, after(0), Fixed, "4 pods of 2 workloads no longer wait")
+	expect(t, "one is still refused", x, after(0, web), NotFixed, "2 pods of Deployment shop/web still wait")
+	expect(t, "one awaits the scheduler", x, after(0, victim("web", pending.Scheduler, "")), NotFixed, "still wait")
+	expect(t, "one has a fault of its own", x, after(0, noNode("web")), Fixed, "2 of the 4 pods")
+	expect(t, "none runs", x, after(0, noNode("web"), noNode("cart")), NotFixed, "for another reason")
+	expect(t, "one is starting", x, after(0, pulling), CannotTell, "are starting")
+	expect(t, "one pulls a large image", x, after(startPatience, pulling), Fixed, "have a node")
+}
+
+func TestALatencyMustBeNearItsUsualValue(t *testing.T) {
+	writes := func(seconds float64) budget.Budget {
+		return budget.Budget{Work: budget.Write, Target: target, Seconds: seconds, UsualSeconds: 0.012}
+	}
+	before := at(-time.Minute).problem("lists", "load")
+	before.Problems[0].Budget = new(writes(0.486))
+	x := before.proof(t)
+	for seconds, want := range map[float64]Verdict{0.02: Fixed, 0.07: Improved, 0.4: NotFixed} {
+		after := at(0).finding("load", checks.OK)
+		after.Budgets = []budget.Budget{writes(seconds)}
+		expect(t, checks.Seconds(seconds), x, after, want, "API writes take "+checks.Seconds(seconds))
+	}
+	expect(t, "no measurement", x, at(0).finding("load", checks.OK), CannotTell, "could not be measured")
+}
+
+func TestMeasuredSymptomsStandInForALog(t *testing.T) {
+	before := at(-time.Minute).problem("audit", "log").finding("errors", checks.Warning)
+	before.Findings[0].Logged = true
+	alone := before.proof(t)
+	expect(t, "a new log", alone, at(0).finding("log", checks.OK), CannotTell, "so far")
+	expect(t, "a quiet log", alone, at(quietLog).finding("log", checks.OK), Fixed, "not been logged again for 15s")
+
+	before.Problems[0].Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
+	x := before.proof(t)
+	expect(t, "the symptom has ended", x, at(0).problem("audit", "log").finding("errors", checks.OK), Fixed, "its summary")
+	expect(t, "it is unknown", x, at(quietLog).finding("log", checks.OK).finding("errors", checks.Unknown), CannotTell, "has no result")
+}
+
+func TestANodeThatIsNoLongerSeenIsNotFixed(t *testing.T) {
+	before := at(-time.Minute).problem("swap", "host-swap")
+	before.Findings[0].Viewpoint = "cp-2"
+	x := before.proof(t)
+	seenOn := func(nodes ...string) *state {
+		return at(0).finding("host-swap", checks.OK).with(func(r *report.Report) { r.Viewpoints = nodes })
+	}
+	expect(t, "without cp-2", x, seenOn("cp-1"), CannotTell, "seen on cp-2")
+	expect(t, "with it", x, seenOn("cp-1", "cp-2"), Fixed, "its summary")
+}
+
+func TestRecurringTroubleIsFixedOnceItHasMissedItsTurns(t *testing.T) {
+	x := at(-time.Minute).problem("stalls", "slow-disk").proof(t)
+	var periods []report.Period
+	for n := -3; n < 0; n++ {
+		from := repaired.Add(time.Duration(n) * time.Minute)
+		periods = append(periods, report.Period{From: from, To: from.Add(50 * time.Second)})
+	}
+	for elapsed, want := range map[time.Duration]Verdict{30 * time.Second: CannotTell, 2 * time.Minute: Fixed} {
+		after := at(elapsed).problem("stalls", "slow-disk")
+		after.Problems[0].Dormant, after.Findings[0].Periods = true, periods
+		expect(t, elapsed.String(), x, after, want, "it came about every 1m")
+	}
+}
+
+func TestAWatchRunsOnlyTheChecksOfTheProof(t *testing.T) {
+	all := []*checks.Check{{ID: "start"}, {ID: "works", Observes: condition.ReconcileFails}, {ID: "dns", Observes: condition.ClusterDNSFails}, {ID: "other"}}
+	x := at(-time.Minute).problem("flag", "start").function(function.Reconcile, function.Fails).proof(t)
+	if got := x.Checks(all); !slices.Equal(got, all[:2]) {
+		t.Errorf("got %d checks, want the first two", len(got))
+	}
+}
