@@ -49,7 +49,8 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 		}
 	}
 	isMeasured := func(f Finding) bool { return !f.Logged && !f.IsChange }
-	if len(x.Functions)+len(x.Victims) == 0 && x.Latency == nil && !slices.ContainsFunc(x.findings(), isMeasured) {
+	// A function that is only impaired may pass its test even now. For example, one controller of many lacks a permission.
+	if !x.IsOutage && len(x.Victims) == 0 && x.Latency == nil && !slices.ContainsFunc(x.findings(), isMeasured) {
 		x.addLastResort(others)
 	}
 	for _, f := range x.findings() {
@@ -110,8 +111,8 @@ func (f Finding) isShownBy(later report.Finding) bool {
 const (
 	// missedEpisodes is how many episodes must have failed to come before trouble that recurs counts as repaired.
 	missedEpisodes = 2
-	// quietLog is how long a log must be without its error. That of a new container is empty at first.
-	quietLog = 15 * time.Second
+	// quietLog is how long a log must be without its error. That of a new container is empty at first, and clients back off.
+	quietLog = 30 * time.Second
 )
 
 func (x Proof) testFindings(seen Observation) (all []Test) {
@@ -166,13 +167,14 @@ func testReported(f report.Finding, seen Observation) Test {
 	hasPaused := f.HasEnded() || slices.ContainsFunc(seen.Report.Problems, func(p report.Problem) bool { return p.Dormant && lists(p, f) })
 	n := len(f.Periods)
 	precedesRepair := n > 0 && f.Periods[n-1].To.Before(seen.Repaired)
+	isLogQuiet := f.Logged && precedesRepair
 	switch {
-	case !hasPaused && !(f.Logged && precedesRepair):
+	case !hasPaused && !isLogQuiet:
 		return failure
-	case !hasPaused || !precedesRepair:
+	case !precedesRepair, isLogQuiet && seen.sinceRepair() < quietLog:
 		return Test{State: Pending, Text: "it is not happening now, but may come back: " + f.Headline()}
 	case n == 1:
-		return Test{State: Passes}
+		return Test{State: Passes, Text: "it has not come back since the repair"}
 	}
 	interval := f.Periods[n-1].From.Sub(f.Periods[0].From) / time.Duration(n-1)
 	silence := seen.Report.StartedAt.Sub(f.Periods[n-1].To)

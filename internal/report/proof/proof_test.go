@@ -204,7 +204,12 @@ func TestMeasuredSymptomsStandInForALog(t *testing.T) {
 	before.Findings[0].Logged = true
 	alone := before.proof(t)
 	expect(t, "a new log", alone, at(0).finding("log", checks.OK), CannotTell, "so far")
-	expect(t, "a quiet log", alone, at(quietLog).finding("log", checks.OK), Fixed, "not been logged again for 15s")
+	expect(t, "a quiet log", alone, at(quietLog).finding("log", checks.OK), Fixed, "not been logged again for 30s")
+
+	impaired := at(-time.Minute).problem("denied", "log").function(function.Reconcile, function.Impaired)
+	impaired.Findings[0].Logged = true
+	stillLogged := at(quietLog).problem("denied", "log")
+	expect(t, "a test pod that never failed", impaired.proof(t), stillLogged, NotFixed, "denied", canaryUpTo(canary.Created, canary.Done))
 
 	before.Problems[0].Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
 	x := before.proof(t)
