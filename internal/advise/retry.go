@@ -7,22 +7,35 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// withRetry completes each repair that lets rejected pods in. Their controllers may be in a back-off of many minutes.
+// withRetry completes each repair that lets rejected pods in, or a namespace go. Their controllers may be in a back-off of minutes.
 func (p planner) withRetry(steps []advice.Step) []advice.Step {
 	isRejection := func(f checks.Finding) bool {
 		return f.Observation.Kind == condition.PodsRejected && f.Status.Bad() && !f.Observation.Logged
 	}
+	isStuckNamespace := func(f checks.Finding) bool {
+		return f.Observation.Kind == condition.DeletionStuck && f.Status.Bad() && f.Subject.Kind == identity.KindNamespace
+	}
+	var title string
+	switch findings := p.problem.Findings(); {
+	case slices.ContainsFunc(findings, isRejection):
+		title = "make the controllers retry the rejected pods"
+	case slices.ContainsFunc(findings[1:], isStuckNamespace):
+		title = "make the namespace controller retry the stuck deletions"
+	default:
+		return steps
+	}
 	retry, applies := p.subject.Step(checks.Remedy{
-		Title:  "make the controllers retry the rejected pods",
+		Title:  title,
 		Action: new(edit.Retry),
 		Risk:   checks.Disruptive,
 		Cost:   effect.Harmless,
 		Then:   true,
 	})
-	if !applies || !slices.ContainsFunc(p.problem.Findings(), isRejection) {
+	if !applies {
 		return steps
 	}
 	var completed []advice.Step

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -47,6 +48,9 @@ stopped partway, 64 usage error.`,
 			return fileArgs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.checkFormat(); err != nil {
+				return err
+			}
 			namesID := cmd.Flags().Changed("problem") || cmd.Flags().Changed("resume")
 			onlyLists := f.Yes || f.DryRun || len(f.source.From) > 0 || !a.isInteractive()
 			if onlyLists && !namesID {
@@ -89,8 +93,14 @@ func (a *app) listRecipes(cmd *cobra.Command, f *fixFlags) error {
 	if lacksAccess {
 		return coded{a.failure, ExitUnknown}
 	}
-	planview.WriteRecipes(a.Stdout, rep)
+	if f.wantsJSON() {
+		err = render.JSON(a.Stdout, rep)
+	} else {
+		planview.WriteRecipes(a.Stdout, rep)
+	}
 	switch {
+	case err != nil:
+		return err
 	case f.Yes && len(rep.Problems) > 0:
 		return coded{errors.New("--yes needs a recipe or the command of one plan, so nothing was changed"), ExitRefused}
 	case rep.Status == checks.Critical:

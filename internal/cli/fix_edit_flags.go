@@ -162,6 +162,8 @@ func (f *editFlags) addNodes(fs *pflag.FlagSet) {
 func (f *editFlags) addPeer(fs *pflag.FlagSet) {
 	fs.StringVar(&f.Peer, remoteedit.PeerFlag, "", "be the far end of --ssh, on this `host`")
 	_ = fs.MarkHidden(remoteedit.PeerFlag)
+	fs.BoolVar(&f.Brief, remoteedit.BriefFlag, false, "print only what a plan needs")
+	_ = fs.MarkHidden(remoteedit.BriefFlag)
 }
 
 func (f *editFlags) addSkipped(names string) error {

@@ -18,6 +18,7 @@ type fixFlags struct {
 	recipe          edit.RecipeOptions // see addLimits
 	problem, resume string
 	again           bool
+	form            form
 	wait            time.Duration
 
 	// These select what the diagnosis sees, as they do for doctor.
@@ -33,6 +34,7 @@ func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	fs.StringVar(&f.problem, "problem", "", "repair only the problem with this `ID`, as a report prints it")
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted plan with this `ID`")
+	f.form.add(fs, "text", "json")
 	fs.BoolVar(&f.again, "again", false, "apply a plan even if it has just failed")
 	fs.DurationVar(&f.wait, "wait", defaultWait, "how long the proof of a plan may take to pass")
 	fs.BoolVar(&f.ContinueUnverified, "continue-unverified", false, "go on to the next node after a change that could not be verified")
@@ -51,6 +53,16 @@ func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
 	all.AddFlagSet(fs)
 	f.view.flags = all
 	f.node.flags = all
+}
+
+// wantsJSON reports whether a dry run is to write JSON.
+func (f *fixFlags) wantsJSON() bool { return f.form.format == "json" }
+
+func (f *fixFlags) checkFormat() error {
+	if f.wantsJSON() && !f.DryRun {
+		return usererr.Usagef("-o json needs --dry-run")
+	}
+	return f.form.check()
 }
 
 // checkDialogue rejects the flags that a problem's plan would ignore.

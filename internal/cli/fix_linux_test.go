@@ -48,7 +48,7 @@ func TestFixOnATerminal(t *testing.T) {
 	ended = p.starts(time.Now, args...)
 	p.sees("Continue? [y/N]")
 	p.presses("y\nn\n")
-	p.sees("1/1", "done: edit")
+	p.sees("1/1", "checking whether")
 	if err := node.WriteProcesses(); err != nil {
 		t.Fatal(err)
 	}

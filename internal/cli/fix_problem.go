@@ -40,6 +40,7 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	}
 	loop.RunCanary = x.Canary(loop.View.Source.Probe.Options)
 	loop.Again = f.again
+	loop.JSON = f.wantsJSON()
 	loop.Wait = f.wait
 	var verdict proof.Verdict
 	switch {

@@ -30,6 +30,8 @@ type Options struct {
 	// Baseline is the file from which a revert takes its good values, in place of the last healthy run.
 	Baseline             string
 	DryRun, Yes, Verbose bool
+	// Brief is set for a step of a plan, unless that is verbose.
+	Brief bool
 
 	// Timeout limits the verification of an edit. Zero selects the action's default.
 	Timeout            time.Duration
@@ -102,7 +104,7 @@ func (x *Fixer) timeout() time.Duration { return cmp.Or(x.Timeout, txn.DefaultTi
 func (x *Fixer) runner(dir journal.Dir) txn.Runner {
 	r := txn.Runner{
 		Gate: x.api, Console: x.Console, Journal: dir, Show: x.operator().Show, DryRun: x.DryRun, Timeout: x.timeout(), ID: x.EditID,
-		OnUnverified: x.step.OnUnverified, OnOutage: x.step.OnOutage,
+		OnUnverified: x.step.OnUnverified, OnOutage: x.step.OnOutage, Brief: x.Brief,
 	}
 	if !x.Yes {
 		r.Confirm = x.operator().Confirm

@@ -74,6 +74,13 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 	if err := x.acceptRisk(ctx, e.Risk); err != nil {
 		return err
 	}
+	e.Brief = x.Brief
+	if x.isStep() {
+		e.Pace = objectedit.BeforeProof
+	}
+	if x.step.PrecedesObjectEdit {
+		e.Pace = objectedit.BeforeEdit
+	}
 	_, r.UndoFlags, _ = strings.Cut(x.Connection.Command("ktriage fix undo"), "fix undo")
 	return r.Run(ctx, e.Entry, e)
 }

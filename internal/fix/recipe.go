@@ -88,6 +88,9 @@ func (x *Fixer) openSession(ctx context.Context) (*session.Session, error) {
 		return nil, SourceError{err}
 	}
 	s.Verbose = x.Verbose
+	if x.Brief && x.ShowsProgress() {
+		s.Progress = x.ProgressNote
+	}
 	return s, nil
 }
 
@@ -165,6 +168,9 @@ func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
 // ShowPlan shows a recipe's plan. It is bound to what each step does, and to which member or object.
 func (x *Fixer) ShowPlan(p *remediate.Plan) error {
 	preview := txn.Shown{Text: planview.Text(x.ScreenOf(x.Env), x.Connection, p, x.Verbose)}
+	if x.Brief {
+		preview.Text = planview.Brief(x.ScreenOf(x.Env), x.Connection, p)
+	}
 	repeats := map[string]int{} // for example, each batch of Events is a step
 	for _, step := range p.Steps {
 		subject := step.Action.Subject()
@@ -219,7 +225,9 @@ func (x *Fixer) carryOut(ctx context.Context, s *session.Session, p *remediate.P
 		}
 		return x.carryOut(ctx, s, next, false)
 	}
-	fmt.Fprintf(x.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
+	if !x.Brief {
+		fmt.Fprintf(x.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
+	}
 	return nil
 }
 

@@ -59,6 +59,9 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 	if x.EditID != "" {
 		args = append(args, "--"+EditIDFlag+"="+x.EditID)
 	}
+	if x.Brief {
+		args = append(args, "--"+remoteedit.BriefFlag)
+	}
 	if undo != nil && (undo.ID != "" || undo.List) && !x.isStep() { // only the right node has an edit's ID
 		x.Cluster = "that of " + strings.Join(x.hosts, ", ")
 		args = append(args, x.farEndFlags()...)
@@ -76,6 +79,7 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 		return x.api.Lock(ctx)
 	}
 	remote.Args = args
+	remote.Brief = x.Brief
 	remote.Operator = x.operator()
 	remote.OnUnverified = x.step.OnUnverified
 	remote.OnOutage = x.step.OnOutage

@@ -85,6 +85,7 @@ func (x *Fixer) forStep(call sequence.Call) (step *Fixer, err error) {
 	step = &Fixer{Env: &env, Options: x.Options, Gate: x.Gate, ScreenOf: x.ScreenOf, step: call}
 	step.Yes = false // the plan's operator answers
 	step.DryRun = call.DryRun
+	step.Brief = !x.Verbose
 	step.EditID = call.EditID
 	step.Source.Etcd.ViaExec = x.Source.Etcd.ViaExec || call.Route.Exec
 	if call.Route.SSH { // each node has its own root

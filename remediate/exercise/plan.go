@@ -95,8 +95,8 @@ func (p Plan) Without(names []Name) Plan {
 	return p
 }
 
-// Notes describes the plan in the preview of an edit.
-func (p Plan) Notes() (notes []string) {
+// Details describes the tests in the preview of an edit.
+func (p Plan) Details() (notes []string) {
 	var names, created []string
 	var stages []canary.Stage
 	for _, d := range selected(p.Names()) {
@@ -117,6 +117,11 @@ func (p Plan) Notes() (notes []string) {
 	if len(created) > 0 {
 		notes = append(notes, "for the tests, creates and deletes "+phrase.And(created)+" in namespace default")
 	}
+	return notes
+}
+
+// Notes says in the preview of an edit what the tests cannot show.
+func (p Plan) Notes() (notes []string) {
 	for _, reason := range p.Unseen {
 		notes = append(notes, "cannot fully verify the edit, because "+reason)
 	}

@@ -113,6 +113,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	r := e.kind.review(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
 	p.Notes = slices.Concat(p.Notes, r.notes, e.announceStorage(ctx, d), e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
+	p.Details = e.exercisePlan(d).Details()
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
 }
 

@@ -30,6 +30,9 @@ type Edit struct {
 	record
 	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
 	Risk string
+	// Brief shows an object that is created or deleted in one line.
+	Brief bool
+	Pace  Pace
 
 	isGenerated bool // the new content differs each time that the edit is planned
 
@@ -204,7 +207,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		}
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
-			p.Notes = append(p.Notes, w.disturbance(old))
+			p.Notes = append(p.Notes, e.Entry.Target+": this "+w.disturbance(old))
 			if d == txn.Forward {
 				e.Available = old.available()
 				if e.rollout, err = e.startRollout(ctx, old); err != nil {
@@ -250,7 +253,7 @@ const mostShownWhole = 3
 func (e *Edit) diff(x *object, now, next document) string {
 	m := meta(x.either())
 	name := strings.ToLower(m.GetKind()) + "/" + m.GetName()
-	if len(e.Objects) > mostShownWhole && (now == nil) != (next == nil) {
+	if (e.Brief || len(e.Objects) > mostShownWhole) && (now == nil) != (next == nil) {
 		verb := "create"
 		if next == nil {
 			verb = "delete"

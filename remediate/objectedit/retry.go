@@ -21,10 +21,10 @@ import (
 )
 
 // retryAnnotation is set and removed again. A controller handles each update of its object at once, whereas it retries a
-// rejected pod with a back-off of up to 16 minutes.
+// rejected pod with a back-off of up to 16 minutes, and the deletion of a namespace with one of up to a minute.
 const retryAnnotation = "ktriage.dev/retry"
 
-// A Retry makes the controllers of workloads with rejected pods try again. It changes no spec.
+// A Retry makes the controllers of workloads with rejected pods, and of namespaces whose deletion has failed, try again. It changes no spec.
 type Retry struct {
 	*Cluster
 	paths, names []string
@@ -89,18 +89,35 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 			if m.DeletionTimestamp != nil || !w.lacksPods(kind) || !w.isRejected(failedCreate) {
 				continue
 			}
-			path, name := group+"namespaces/"+m.Namespace+"/"+plural+"/"+m.Name, kind+" "+m.Namespace+"/"+m.Name
-			if err := r.checkSpecStays(ctx, path); err != nil {
-				c.note("%s is left to retry by itself: %v", name, err)
-				continue
-			}
-			r.paths, r.names = append(r.paths, path), append(r.names, name)
+			r.add(ctx, group+"namespaces/"+m.Namespace+"/"+plural+"/"+m.Name, kind+" "+m.Namespace+"/"+m.Name)
+		}
+	}
+	namespaces, err := listAll[corev1.Namespace](ctx, c.api, "/api/v1/namespaces")
+	if err != nil {
+		c.note("could not list namespaces: %v", err)
+	}
+	for _, n := range namespaces {
+		if n.DeletionTimestamp != nil && slices.ContainsFunc(n.Status.Conditions, isFailedDeletion) {
+			r.add(ctx, "/api/v1/namespaces/"+n.Name, "Namespace "+n.Name)
 		}
 	}
 	if len(r.paths) == 0 {
 		return nil, fmt.Errorf("found no workload with rejected pods to retry: %w", txn.ErrNoChange)
 	}
 	return r, nil
+}
+
+func isFailedDeletion(c corev1.NamespaceCondition) bool {
+	isFailure := c.Type == corev1.NamespaceDeletionDiscoveryFailure || c.Type == corev1.NamespaceDeletionContentFailure
+	return isFailure && c.Status == corev1.ConditionTrue
+}
+
+func (r *Retry) add(ctx context.Context, path, name string) {
+	if err := r.checkSpecStays(ctx, path); err != nil {
+		r.note("%s is left to retry by itself: %v", name, err)
+		return
+	}
+	r.paths, r.names = append(r.paths, path), append(r.names, name)
 }
 
 // checkSpecStays makes the patch as a dry run. A mutating webhook or policy that is newer than a workload changes
@@ -124,7 +141,7 @@ func (r *Retry) checkSpecStays(ctx context.Context, path string) error {
 func (r *Retry) Preview(ctx context.Context) ([]string, error) {
 	return []string{
 		"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5),
-		"their controllers then try at once to create the missing pods; no running pod restarts",
+		"their controllers then try again at once; no running pod restarts",
 	}, nil
 }
 
@@ -144,7 +161,7 @@ func (r *Retry) Do(ctx context.Context) (string, error) {
 			r.note("%s: %v", r.names[i], err)
 		}
 	}
-	return fmt.Sprintf("%d of %s asked to retry", done, checks.Count(len(r.paths), "workload")), nil
+	return fmt.Sprintf("%d of %s asked to retry", done, checks.Count(len(r.paths), "object")), nil
 }
 
 // annotate removes the annotation if the value is nil.

@@ -21,6 +21,9 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 	s.put(jobs+"with-foreign-event", parse(t, "{metadata: {uid: b}}"))
 	s.put("/api/v1/events", parse(t, `{items: [{metadata: {namespace: shop}, involvedObject: {namespace: shop, uid: a}},
 		{metadata: {namespace: tenant}, involvedObject: {namespace: shop, uid: b}}]}`))
+	const deleted = "metadata: {deletionTimestamp: '2027-01-01T00:00:00Z'}"
+	s.put("/api/v1/namespaces/stuck", parse(t, "{"+deleted+", status: {conditions: [{type: NamespaceDeletionDiscoveryFailure, status: 'True'}]}}"))
+	s.put("/api/v1/namespaces/going", parse(t, "{"+deleted+", status: {conditions: [{type: NamespaceContentRemaining, status: 'True'}]}}"))
 	var patched []string
 	s.deny = func(r *http.Request) int {
 		name := path.Base(r.URL.Path)
@@ -37,7 +40,7 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.want(s.runner.Perform(t.Context(), retry), "", "ReplicaSet shop/rejected", "admission would change its spec")
-	if want := []string{"rejected", "rejected", "with-event", "with-event"}; !slices.Equal(patched, want) {
+	if want := []string{"rejected", "rejected", "with-event", "with-event", "stuck", "stuck"}; !slices.Equal(patched, want) {
 		t.Errorf("got the patches %q, want %q", patched, want)
 	}
 }

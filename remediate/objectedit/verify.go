@@ -60,7 +60,11 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		if worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
 			calm = now
 		}
-		isSettled := (p.waiting == "" && now.Sub(well) >= settle) || min(now.Sub(well), now.Sub(advanced)) >= 3*settle
+		hold := settle
+		if lastProblem == nil && d == txn.Forward {
+			hold = e.holdTime()
+		}
+		isSettled := (p.waiting == "" && now.Sub(well) >= hold) || min(now.Sub(well), now.Sub(advanced)) >= 3*settle
 		isLoaded := now.Sub(start) >= e.reloadDelay() || (d == txn.Back && !e.finished)
 		isFinal := isSettled && isLoaded
 		isTrialFinal = isTrialFinal && isFinal
@@ -87,7 +91,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		return false, nil
 	}
 	const immediate, sliding = true, true
-	err := wait.Backoff{Duration: settle / 5}.DelayFunc().Until(ctx, immediate, sliding, sample)
+	err := wait.Backoff{Duration: min(max(e.holdTime(), settle/10), settle/5)}.DelayFunc().Until(ctx, immediate, sliding, sample)
 	if !wait.Interrupted(err) {
 		return verdict
 	}
@@ -124,7 +128,7 @@ func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
 	case len(reasons) > 0:
 	case d == txn.Forward:
 		if reason := cmp.Or(e.doubt, e.notExercised(p, seen)); reason != "" {
-			reasons = []string{reason}
+			return &txn.NotVerified{Reasons: []string{reason}, IsOnlyUntested: e.doubt == ""}
 		}
 	case len(fields) > 0:
 		reasons = []string{"the text of " + checks.List(fields, 3) + " is back, but effects of the edit may remain"}

@@ -27,7 +27,10 @@ import (
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
 // Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
-const PeerFlag = "ssh-node"
+const PeerFlag = "ssh-far-end"
+
+// BriefFlag gives the far end [txn.Runner.Brief].
+const BriefFlag = "ssh-brief"
 
 // ExitNothing is the far end's exit code if there is nothing to do on the node.
 const ExitNothing = 6
@@ -50,7 +53,8 @@ const (
 	verified = "! verified"
 	// outage is a whole line. It says that what the node edits did not work before the edit.
 	outage = "! outage"
-	// previewLine precedes a line of a preview, and binding the JSON of its [txn.Binding], which ends the preview.
+	// diffLine and previewLine precede the lines of a preview, and binding the JSON of its [txn.Binding], which ends it.
+	diffLine    = "4 "
 	previewLine = "3 "
 	binding     = "! binding "
 )
@@ -82,6 +86,9 @@ type NearEnd struct {
 
 // Show implements [txn.Operator].
 func (n *NearEnd) Show(preview txn.Shown) error {
+	if _, err := io.WriteString(&tagged{to: n.out, tag: diffLine}, preview.Diff); err != nil {
+		return err
+	}
 	if _, err := io.WriteString(&tagged{to: n.out, tag: previewLine}, preview.Text); err != nil {
 		return err
 	}
@@ -153,6 +160,8 @@ type Command struct {
 	Hint string
 
 	Operator txn.Operator
+	// Brief is for a step of a plan, whose title names its hosts.
+	Brief bool
 	// Admit, if set, is called before each node. Its error stops the rollout.
 	Admit func(context.Context) error
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
@@ -195,7 +204,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 		} else if err != nil {
 			return err
 		}
-		fmt.Fprintln(c.Stdout, HostHeading+host)
+		if !command.Brief || (len(hosts) > 1 && !readOnly) {
+			fmt.Fprintln(c.Stdout, HostHeading+host)
+		}
 		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
 		started := false
 		var said signals
@@ -252,7 +263,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	if wereAllDown && command.OnOutage != nil {
 		command.OnOutage()
 	}
-	if len(hosts) > 1 && !readOnly {
+	if len(hosts) > 1 && !readOnly && (!command.Brief || len(unverified)+len(skipped) > 0) {
 		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))
 	}
 	return nil
@@ -282,6 +293,8 @@ func relay(ctx context.Context, c console.Console, operator txn.Operator, host s
 			said.isVerified = true
 		case line == outage:
 			said.wasDown = true
+		case strings.HasPrefix(line, diffLine):
+			preview.Diff += printable(line[len(diffLine):])
 		case strings.HasPrefix(line, previewLine):
 			preview.Text += printable(line[len(previewLine):])
 		case strings.HasPrefix(line, binding):

@@ -27,7 +27,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	}
 	s.resumeRecovery(p)
 	run := &remediate.Run{
-		Plan: p, Clock: countdown{writer.Clock{}, s.Note}, Who: Identity(s.Version), Say: s.say,
+		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say,
 		State: func(ctx context.Context) (remediate.State, error) { return s.state(ctx, recipe) },
 		Look: func(ctx context.Context, since time.Time, cs []*checks.Check) []checks.Finding {
 			return s.evaluate(ctx, recipe, since, cs)
@@ -109,8 +109,8 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	if err := s.prepareFiles(p); err != nil {
 		return err
 	}
-	s.Note("plan saved as %s", s.PlanFile(p))
-	s.Note("journal %s; locked by %s", file.Name(), lock.Kinds())
+	s.passing("plan saved as %s", s.PlanFile(p))
+	s.passing("journal %s; locked by %s", file.Name(), lock.Kinds())
 
 	run.Do, run.Lock = act, lock
 	err = run.Apply(ctx)

@@ -83,8 +83,21 @@ func Identity(version string) remediate.Who {
 
 // progress reports a journal record.
 func (s *Session) progress(r remediate.Record) {
-	for _, line := range planview.Progress(r, s.Verbose) {
+	state, outcomes := planview.Progress(r, s.Verbose)
+	if state != "" {
+		s.passing("%s", state)
+	}
+	for _, line := range outcomes {
 		s.Note("%s", line)
+	}
+}
+
+// passing reports what matters only while the plan runs.
+func (s *Session) passing(format string, args ...any) {
+	if s.Progress != nil {
+		s.Progress(format, args...)
+	} else {
+		s.Note(format, args...)
 	}
 }
 
@@ -95,7 +108,7 @@ func (s *Session) say(format string, args ...any) {
 			args[i] = s.worded(err)
 		}
 	}
-	s.Note(format, args...)
+	s.passing(format, args...)
 }
 
 // worded returns an error as the operator reads it. The journal has the original.

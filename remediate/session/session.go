@@ -29,7 +29,9 @@ type Session struct {
 	Version  string
 	Now      func() time.Time
 	Note     func(format string, a ...any) // reports progress
-	Verbose  bool                          // progress and refusals name guards
+	// Progress, if set, takes the place of Note for what matters only while the plan runs.
+	Progress func(format string, a ...any)
+	Verbose  bool // progress and refusals name guards
 	// Cluster, unless it is zero, is the only cluster that plans are made for.
 	Cluster clusterid.Identity
 

@@ -44,10 +44,13 @@ func (b *Binding) Add(subject, uid string, before, after []byte) {
 // A Shown is a preview as the operator gets it.
 type Shown struct {
 	// Host is that of --ssh, if the preview comes from there.
-	Host    string
-	Text    string
-	Binding Binding
+	Host string
+	// Diff comes before Text, which has the rest.
+	Diff, Text string
+	Binding    Binding
 }
+
+func (s Shown) String() string { return s.Diff + s.Text }
 
 // An Operator confirms changes. It is a person at a terminal, the near end of --ssh, or a plan that a person has confirmed.
 type Operator interface {
@@ -64,6 +67,6 @@ type Terminal struct{ *console.Console }
 
 // Show implements Operator.
 func (t Terminal) Show(preview Shown) error {
-	_, err := io.WriteString(t.Stdout, preview.Text)
+	_, err := io.WriteString(t.Stdout, preview.String())
 	return err
 }

@@ -37,5 +37,5 @@ func (n *NotVerified) withLosses(lost string) *NotVerified {
 	if n != nil {
 		reasons = n.Reasons
 	}
-	return &NotVerified{append(reasons, "something was lost meanwhile")}
+	return &NotVerified{Reasons: append(reasons, "something was lost meanwhile")}
 }

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -89,6 +90,8 @@ type Exerciser interface {
 type Preview struct {
 	Diff  string   // from Diff; empty if nothing would change
 	Notes []string // what restarts, and warnings
+	// Details follow the notes, unless the runner is brief. They describe no risk.
+	Details []string
 	// Changes says that there is a change even if Diff is empty.
 	Changes bool
 	Binding Binding
@@ -118,7 +121,11 @@ func Failed(err error) error { return &Failure{error: err} }
 
 // NotVerified is returned by Verify if nothing was seen to get worse, but something that the edit can break was not seen
 // to work. The edit is kept.
-type NotVerified struct{ Reasons []string }
+type NotVerified struct {
+	Reasons []string
+	// IsOnlyUntested says that there was no trouble, and that ktriage merely has no test for this kind of change.
+	IsOnlyUntested bool
+}
 
 func (n *NotVerified) Error() string { return strings.Join(n.Reasons, "; ") }
 
@@ -144,6 +151,8 @@ type Runner struct {
 	// Confirm asks the operator. Nil stands for yes.
 	Confirm func(context.Context) bool
 	DryRun  bool
+	// Brief leaves out what a plan says for all its steps: that one has succeeded, how it was tested, and how to undo it.
+	Brief   bool
 	Timeout time.Duration // of each verification
 	// UndoFlags are appended to printed undo commands, as " --ssh=cp-1".
 	UndoFlags string
@@ -240,22 +249,24 @@ func (r Runner) noteOutage(t Target) {
 	}
 }
 
-// UndoLead begins the line that has the undo command of a reversible edit.
-const UndoLead = "to undo it"
-
 // printUndo prints the undo command, after what it cannot do.
 func (r Runner) printUndo(ctx context.Context, e *journal.Entry, t Target) {
 	if why := whyFinal(t); why != "" {
 		fmt.Fprintf(r.Console.Stdout, "it cannot be undone: %s\n", clean(why))
 		return
 	}
-	lead := UndoLead
+	var limit string
 	if limiter, ok := t.(UndoLimiter); ok {
-		if limit := limiter.UndoLimit(ctx); limit != "" {
-			lead = clean(limit) + "\nto try an undo anyway"
-		}
+		limit = clean(limiter.UndoLimit(ctx))
 	}
-	fmt.Fprintf(r.Console.Stdout, "%s: %s\n", lead, r.Console.Rename(r.undoCommand(e)))
+	switch undo := r.Console.Rename(r.undoCommand(e)); {
+	case r.Brief && limit != "":
+		fmt.Fprintln(r.Console.Stdout, limit)
+	case limit != "":
+		fmt.Fprintf(r.Console.Stdout, "%s\nto try an undo anyway: %s\n", limit, undo)
+	case !r.Brief:
+		fmt.Fprintf(r.Console.Stdout, "to undo it: %s\n", undo)
+	}
 }
 
 // printOutcome reports an edit or undo that is kept, with what was and was not seen to work.
@@ -275,8 +286,11 @@ func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverif
 	} else if r.OnVerified != nil {
 		r.OnVerified()
 	}
+	if r.Brief && lost == "" && (unverified == nil || unverified.IsOnlyUntested) {
+		return
+	}
 	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, lost)
-	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
+	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 && !r.Brief {
 		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
 	}
 }
@@ -321,13 +335,16 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 	if r.DryRun && d == Forward {
 		r.noteOutage(t)
 	}
-	text := p.Diff
+	if !r.Brief {
+		p.Notes = slices.Concat(p.Notes, p.Details)
+	}
+	var text string
 	for _, n := range p.Notes {
 		for line := range strings.SplitSeq(n, "\n") {
 			text += clean(line) + "\n"
 		}
 	}
-	if err := r.show(Shown{Text: text, Binding: p.Binding}); err != nil || r.DryRun {
+	if err := r.show(Shown{Diff: p.Diff, Text: text, Binding: p.Binding}); err != nil || r.DryRun {
 		return nil, err
 	}
 	if err := r.confirm(ctx, d); err != nil {

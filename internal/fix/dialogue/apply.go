@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/redact"
@@ -59,6 +60,9 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 	if err != nil {
 		return false, fmt.Errorf("the plan is refused, and nothing was changed: %w", err)
 	}
+	if l.JSON {
+		return false, l.writePlan(record, previews)
+	}
 	l.drawPreviews(record, previews)
 	var steps []fixview.Step
 	for _, preview := range previews {
@@ -100,9 +104,16 @@ func (l *Loop) agree(ctx context.Context, question string, isDangerous bool) (bo
 }
 
 func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview) {
-	for _, preview := range previews {
-		l.draw(func(s *layout.Screen) {
-			if len(record.Steps) > 1 {
+	for i, preview := range previews {
+		// Steps of one line each, such as deletions, form a list.
+		isListed := !l.Verbose && isOneLine(preview)
+		draw := l.draw
+		if isListed && i > 0 && isOneLine(previews[i-1]) {
+			draw = l.print
+		}
+		draw(func(s *layout.Screen) {
+			needsHeading := l.Verbose || preview.IsUnneeded || preview.Obstacle != nil || preview.Restores
+			if len(record.Steps) > 1 && needsHeading {
 				s.Text(layout.Strong, fmt.Sprintf("Step %d of %d", preview.Step+1, len(record.Steps)))
 			}
 			switch {
@@ -118,6 +129,8 @@ func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview
 		})
 	}
 }
+
+func isOneLine(preview sequence.Preview) bool { return strings.Count(preview.Text, "\n") == 1 }
 
 // carryOut applies the steps, and says whether the problem is gone. The caller holds the lock.
 func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (proof.Result, error) {

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -50,9 +51,11 @@ type Loop struct {
 	// Interactive says that a person answers, so that a route can be offered.
 	Interactive bool
 	// Yes confirms the plan that was named. It answers no other question.
-	Yes                bool
-	DryRun             bool
-	Verbose            bool
+	Yes     bool
+	DryRun  bool
+	Verbose bool
+	// JSON makes a dry run write its plan as a document, and all else to standard error.
+	JSON               bool
 	Again              bool
 	ContinueUnverified bool
 	// Wait is how long the problem may take to be gone after its plan.
@@ -72,9 +75,16 @@ type Loop struct {
 // draw prints a part of the dialogue, one empty line below the previous one.
 func (l *Loop) draw(content func(*layout.Screen)) {
 	if l.hasPrinted {
-		fmt.Fprintln(l.Console.Stdout)
+		fmt.Fprintln(l.output())
 	}
 	l.print(content)
+}
+
+func (l *Loop) output() io.Writer {
+	if l.JSON {
+		return l.Console.Stderr
+	}
+	return l.Console.Stdout
 }
 
 func (l *Loop) print(content func(*layout.Screen)) {
@@ -85,7 +95,7 @@ func (l *Loop) print(content func(*layout.Screen)) {
 	if l.latest != nil {
 		onNodes = l.latest.NodeCommands()
 	}
-	fmt.Fprint(l.Console.Stdout, l.Console.Rename(s.String(), onNodes...))
+	fmt.Fprint(l.output(), l.Console.Rename(s.String(), onNodes...))
 	l.hasPrinted = true
 }
 
@@ -145,6 +155,6 @@ func (l *Loop) resumeCommand(record *sequence.Record) string {
 func (l *Loop) newRunner() *sequence.Runner {
 	return &sequence.Runner{
 		Engine: l.Engine, Store: l.Store, Cluster: l.Cluster, Unlock: l.Unlock, Operator: operator{l},
-		ContinueUnverified: l.ContinueUnverified,
+		ContinueUnverified: l.ContinueUnverified, Brief: !l.Verbose,
 	}
 }

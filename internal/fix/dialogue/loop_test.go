@@ -3,8 +3,10 @@ package dialogue
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -411,4 +413,22 @@ func TestTheTestPodDecides(t *testing.T) {
 		text := map[proof.Verdict]string{proof.Fixed: "FIXED  Controllers act on changes", proof.NotFixed: "NOT FIXED  The test of controllers failed: no pod"}
 		s.expect(want, false, "a small pod in namespace default", text[want])(s.Problem(t.Context(), c.planID()))
 	}
+}
+
+func TestDryRunWritesItsPlanAsJSON(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
+	s := c.session(t, false)
+	var stdout strings.Builder
+	s.Console.Stdout, s.DryRun, s.JSON = &stdout, true, true
+	s.expect("", false, "fault aa")(s.Problem(t.Context(), c.planID()))
+	var got planDocument
+	if err := json.Unmarshal([]byte(stdout.String()), &got); err != nil {
+		t.Fatal(err)
+	}
+	const line = "ktriage fix object a/1 --delete"
+	want := []stepDocument{{Title: "Apply object a/1 --delete.", Command: line, Preview: "preview of " + line + "\n", CanBeUndone: true}}
+	if got.ID != c.planID() || !reflect.DeepEqual(got.Steps, want) {
+		t.Errorf("got %+v, want the steps %+v", got, want)
+	}
+	c.wantApplied(t)
 }

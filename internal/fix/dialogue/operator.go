@@ -7,7 +7,6 @@ import (
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
-	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // An operator implements [sequence.Operator] on the console.
@@ -26,7 +25,6 @@ func (o operator) End(record *sequence.Record, step int, output string) {
 	o.print(func(s *layout.Screen) {
 		for line := range strings.Lines(output) {
 			switch line = strings.TrimSuffix(line, "\n"); {
-			case strings.HasPrefix(line, txn.UndoLead+":"): // the plan has one command for that
 			case strings.HasPrefix(line, " "), strings.Contains(line, "ktriage fix "): // a list or a command
 				fixview.Output(s, indent, line)
 			default:

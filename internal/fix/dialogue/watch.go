@@ -53,7 +53,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 	defer l.Console.EraseProgress()
 	l.progress("checking whether the problem is gone")
 	var result proof.Result
-	var said string
+	said := w.repaired
 	for looks := 0; ; looks++ {
 		elapsed := l.Console.Now().Sub(w.repaired)
 		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
@@ -67,9 +67,9 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 		if result.Verdict == proof.Fixed || elapsed >= limit {
 			continue
 		}
-		if now := result.Evidence[0]; now != said || l.Console.ShowsProgress() {
+		if now := l.Console.Now(); now.Sub(said) >= diagnoseEvery || l.Console.ShowsProgress() {
 			said = now
-			l.progress("waiting for up to %s: %s", checks.Span(limit), said)
+			l.progress("waiting for up to %s: %s", checks.Span(limit), result.Evidence[0])
 		}
 		w.pause(ctx, min(elapsed/10, longestPause))
 	}

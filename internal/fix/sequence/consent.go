@@ -2,6 +2,8 @@ package sequence
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/remediate/remoteedit"
@@ -61,12 +63,36 @@ func (c consent) compare(change txn.Shown, written consent) (d Difference) {
 type previewer struct {
 	consent consent
 	output  strings.Builder
+	// earlier, if set, collects the previews of nodes, so that the same change is shown only once.
+	earlier *[]txn.Shown
 }
 
 func (p *previewer) Show(preview txn.Shown) error {
 	p.consent.add(preview)
-	p.output.WriteString(preview.Text)
+	if p.earlier == nil || preview.Host == "" {
+		p.output.WriteString(preview.String())
+		return nil
+	}
+	p.output.WriteString(onNode(preview, *p.earlier))
+	*p.earlier = append(*p.earlier, preview)
 	return nil
+}
+
+// onNode words the preview of a node. If an earlier node gets the same change, it has only the notes that are new.
+func onNode(preview txn.Shown, earlier []txn.Shown) string {
+	isSame := func(other txn.Shown) bool { return preview.Diff != "" && maps.Equal(other.Binding, preview.Binding) }
+	i := slices.IndexFunc(earlier, isSame)
+	if i < 0 {
+		return remoteedit.HostHeading + preview.Host + "\n" + preview.String()
+	}
+	text := remoteedit.HostHeading + preview.Host + ": the same change as on " + earlier[i].Host + "\n"
+	known := slices.Collect(strings.Lines(earlier[i].Text))
+	for note := range strings.Lines(preview.Text) {
+		if !slices.Contains(known, note) {
+			text += note
+		}
+	}
+	return text
 }
 
 func (*previewer) Confirm(context.Context) bool        { return false }
@@ -90,7 +116,7 @@ func (d *deputy) Show(preview txn.Shown) error {
 
 func (d *deputy) Confirm(ctx context.Context) bool {
 	change := d.pending
-	text := change.Text
+	text := change.String()
 	if change.Host == "" { // what the step has printed so far introduces its preview
 		text = d.output.String() + text
 		d.output.Reset()

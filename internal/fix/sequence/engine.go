@@ -21,8 +21,10 @@ type Call struct {
 	EditID string
 	// IsUnseen says that the plan's preview could not show what the command does.
 	IsUnseen bool
-	Stdout   io.Writer
-	Operator txn.Operator
+	// PrecedesObjectEdit says that the next step edits an object too, and that its verification covers both.
+	PrecedesObjectEdit bool
+	Stdout             io.Writer
+	Operator           txn.Operator
 	// OnRecipePlan is called before a recipe starts, with the file from which it can be resumed. An error stops the recipe.
 	OnRecipePlan func(file string) error
 	// OnUnverified is called for each edit that is kept without being verified.

@@ -30,7 +30,7 @@ var errEditMissing = errors.New("its edit is in no journal that this run can rea
 // Preview runs the remaining steps as dry runs. It fails if the first one that is needed would be refused.
 func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
-	r.unseen = map[int]bool{}
+	r.unseen, r.shown = map[int]bool{}, nil
 	for i, step := range record.Steps {
 		if step.State == Done {
 			continue
@@ -54,6 +54,7 @@ func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error)
 // PreviewUndo is Preview for [Runner.Undo].
 func (r *Runner) PreviewUndo(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
+	r.shown = nil
 	for i := len(record.Steps) - 1; i >= 0; i-- {
 		step := record.Steps[i]
 		if !step.needsUndo() {
@@ -82,6 +83,9 @@ func firstNeeded(previews []Preview) (found bool, obstacle error) {
 func (r *Runner) dryRun(ctx context.Context, i int, step Step, fixes []command.Fix) Preview {
 	for _, fix := range fixes {
 		p := &previewer{consent: consent{}}
+		if r.Brief {
+			p.earlier = &r.shown
+		}
 		result, err := r.Engine(ctx, Call{Fix: fix, DryRun: true, Stdout: &p.output, Operator: p})
 		if result = step.judge(result); !result.isSuccess() {
 			return Preview{Step: i, Obstacle: err}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // An Operator follows a plan while it runs.
@@ -35,6 +36,8 @@ type Runner struct {
 	Cluster func() Cluster
 	// Unlock, if set, is called when a plan or its undo has ended. The steps hold the cluster's lock until then.
 	Unlock func()
+	// Brief previews a change only once if several nodes get it.
+	Brief bool
 	// ContinueUnverified goes on to other nodes after an edit that was not verified, without a question.
 	ContinueUnverified bool
 
@@ -43,6 +46,8 @@ type Runner struct {
 	written   consent
 	// unseen has the indexes of the steps whose change the preview has not shown.
 	unseen map[int]bool
+	// shown has the previews of the nodes so far, if the runner is brief.
+	shown []txn.Shown
 }
 
 // A StepError says why a plan has stopped at a step.
@@ -150,6 +155,9 @@ func (r *Runner) applyStep(ctx context.Context, record *Record, i int) (Result, 
 		r.confirmed[i].reverse()
 	}
 	call := Call{Fix: step.Next(), IsUnseen: r.unseen[i]}
+	if i+1 < len(record.Steps) {
+		_, call.PrecedesObjectEdit = record.Steps[i+1].Fix.Action.(*edit.Object)
+	}
 	call.OnUnverified = func() { step.Unverified = true }
 	step.WasDown = false
 	call.OnOutage = func() { step.WasDown = true }

@@ -92,7 +92,9 @@ func (x Proof) isTested(f Finding) bool { return !f.Logged || x.ReadsLogs }
 
 // isRate reports whether the finding may rest on two samples of metrics.
 func (f Finding) isRate() bool {
-	isSampled := func(name collectors.SourceName) bool { return strings.HasPrefix(string(name), string(collectors.Scrape)) }
+	isSampled := func(name collectors.SourceName) bool {
+		return strings.HasPrefix(string(name), string(collectors.Scrape))
+	}
 	return !trait.Has(f.Condition, trait.Instant) && slices.ContainsFunc(f.ReadFrom.Data, isSampled)
 }
 

@@ -10,6 +10,7 @@
 package proof
 
 import (
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -20,8 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// A Proof has the tests of one problem. The journal of a plan stores it. Those of release ad59c553 have only the ID,
-// the headline, the causes, the viewpoints and the functions.
+// A Proof has the tests of one problem. The journal of a plan stores it.
 type Proof struct {
 	ID       string `json:"id"`
 	Headline string `json:"headline"`
@@ -48,6 +48,19 @@ type Proof struct {
 	Latency *budget.Budget `json:"latency,omitempty"`
 	// NeedsWindow says that a test rests on a rate, which one sample does not show.
 	NeedsWindow bool `json:"needsWindow,omitempty"`
+
+	earlierFields
+}
+
+// earlierFields keep a journal of release ad59c553 whole when it is saved again. Its causes, viewpoints and functions are tested.
+type earlierFields struct {
+	Status      json.RawMessage `json:"status,omitempty"`
+	Summary     json.RawMessage `json:"summary,omitempty"`
+	Symptoms    json.RawMessage `json:"symptoms,omitempty"`
+	Witnesses   json.RawMessage `json:"witnesses,omitempty"`
+	Namespace   json.RawMessage `json:"namespace,omitempty"`
+	Others      json.RawMessage `json:"others,omitempty"`
+	OtherCauses json.RawMessage `json:"otherCauses,omitempty"`
 }
 
 // Of returns the proof of one of a report's problems.

@@ -139,14 +139,18 @@ func isOpenCause(t Test) bool { return t.Kind == OfCause && t.State != Passes &&
 // isCovered reports whether other tests stand in for those that could not be made. For example, a renewed Lease stands
 // in for a test pod that a policy refuses, and a scheduled test pod for a check of the scheduler that lacks its metrics.
 func isCovered(tests []Test) bool {
-	var findingUnknown, workUnknown, workPasses bool
+	var findingUnknown, workUnknown, workPasses, hasSeenHealth bool
 	for _, t := range tests {
 		isFinding := t.Kind == OfCause || t.Kind == OfState
 		findingUnknown = findingUnknown || (t.State == Unknown && isFinding)
 		workUnknown = workUnknown || (t.State == Unknown && !isFinding)
 		workPasses = workPasses || (t.State == Passes && t.isWork)
+		hasSeenHealth = hasSeenHealth || (t.State == Passes && t.Text != "")
 	}
-	return !findingUnknown || (workPasses && !workUnknown)
+	if findingUnknown {
+		return workPasses && !workUnknown
+	}
+	return !workUnknown || hasSeenHealth
 }
 
 // explain returns the problem behind a failing test, the repaired one first.

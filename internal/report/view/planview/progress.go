@@ -10,8 +10,8 @@ import (
 	"github.com/ktriage/ktriage/remediate"
 )
 
-// Progress returns the lines that report a journal record.
-func Progress(r remediate.Record, verbose bool) (lines []string) {
+// Progress reports a journal record: how far the plan is, and what its step has left, such as a snapshot.
+func Progress(r remediate.Record, verbose bool) (state string, lines []string) {
 	switch {
 	case r.Step == 0:
 	case r.Event == remediate.Acted:
@@ -19,15 +19,15 @@ func Progress(r remediate.Record, verbose bool) (lines []string) {
 		if r.Seconds > 0 {
 			took = " in " + checks.Seconds(r.Seconds)
 		}
-		lines = append(lines, fmt.Sprintf("step %d carried out%s; waiting for a healthy cluster", r.Step, took))
+		state = fmt.Sprintf("step %d carried out%s; waiting for a healthy cluster", r.Step, took)
 		for _, key := range slices.Sorted(maps.Keys(r.Outcome)) {
 			lines = append(lines, outcome(key, r.Outcome[key], verbose))
 		}
 		lines = append(lines, r.SnapshotCheck())
 	case r.Event == remediate.Done:
-		lines = append(lines, fmt.Sprintf("step %d done%s", r.Step, result(r)))
+		state = fmt.Sprintf("step %d done%s", r.Step, result(r))
 	}
-	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+	return state, slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 
 func result(r remediate.Record) string {

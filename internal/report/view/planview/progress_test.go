@@ -23,7 +23,8 @@ func TestProgress(t *testing.T) {
 		"": {Event: remediate.Began},
 	} {
 		r.Step, r.Target = 1, &member
-		if got := strings.Join(Progress(r, false), "\n"); got != want {
+		state, lines := Progress(r, false)
+		if got := strings.Join(append([]string{state}, lines...), "\n"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -1,0 +1,44 @@
+package objectedit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/internal/model/ownership"
+)
+
+// A Pace says what else will test the cluster after an edit.
+type Pace int
+
+// The paces.
+const (
+	Alone       Pace = iota
+	BeforeProof      // it is a step of a plan, which ends with the proof of its problem
+	BeforeEdit       // the plan's next step edits an object too, and its verification looks at the same signs
+)
+
+// actingAtOnce are the kinds that decide on requests or on the placement of new pods. The API servers and the scheduler
+// watch them, so a change takes effect within moments. It restarts no pod, which could crash later.
+var actingAtOnce = []string{
+	"ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
+	"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding", "APIService", "FlowSchema", "PriorityLevelConfiguration",
+	"ResourceQuota", "LimitRange", "Namespace", "StorageClass", "PriorityClass", "RuntimeClass", "Node",
+}
+
+// holdTime returns how long all must stay well after a write, if there is no trouble from the start.
+func (e *Edit) holdTime() time.Duration {
+	switch {
+	case e.Pace == Alone, e.network != nil, slices.ContainsFunc(e.Objects, (*object).mayActLate):
+		return settle
+	case e.Pace == BeforeEdit:
+		return 0
+	}
+	return settle / 10
+}
+
+// mayActLate reports whether harm may show only after some seconds, or an owner may put the old content back by then.
+func (x *object) mayActLate() bool {
+	m := meta(x.either())
+	tool := ownership.Of(m).Tool
+	return !slices.Contains(actingAtOnce, m.GetKind()) || (tool != "" && tool != ownership.Helm)
+}
