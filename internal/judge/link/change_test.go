@@ -66,3 +66,18 @@ func TestAnEditThatWaitsForAStoppedKubeletIsNotTakenBack(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlagOfTheSchedulerDoesNotExplainItsVerdict(t *testing.T) {
+	now := time.Now()
+	for setting, want := range map[string]bool{"--feature-gates": false, "--config": true} {
+		edit, _ := topology.OfChange(drift.Drift{
+			Address: drift.Address{Programs: []c.Program{c.Scheduler}, Nodes: []string{"cp-1"}, Setting: setting},
+			Present: drift.ValueOf("new"), Good: drift.ValueOf(""), Changed: true, At: now.Add(-time.Minute),
+		}, now)
+		tainted := checks.Finding{Status: checks.Critical, Observation: c.Observation{Kind: c.PodsUnschedulable, Course: c.Course{First: now}}}
+		l := link.Of(link.RevertChange, judge.DriftsIn([]checks.Finding{edit})[0], diagnose.Problem{Root: tainted}.Failure(), now)
+		if got := l.Exists(); got != want {
+			t.Errorf("%s: got %t, want %t", setting, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -95,6 +96,14 @@ func mayGiveThatError(x *pair) bool {
 func configuresAdmission(x *pair) bool {
 	servesAdmission := slices.Contains(x.drift.Suspect().Serves, c.AdmitFails)
 	return servesAdmission && x.mayBeOfAny([]c.Program{c.APIServer}) && !isTouched(x)
+}
+
+// isBesideSchedulersVerdict holds for a flag of a scheduler that works, and has said why no node fits a pod. Only its
+// configuration file decides how it filters the nodes.
+func isBesideSchedulersVerdict(x *pair) bool {
+	isVerdict := rootIs(c.PodsUnschedulable)(x) || x.failure.Root.Has(function.NoNodeFits)
+	isFlag := strings.HasPrefix(x.drift.Setting, "--") && x.drift.Setting != "--config"
+	return isVerdict && isFlag && slices.Equal(x.drift.Programs, []c.Program{c.Scheduler})
 }
 
 // isInnocent holds if a change that no error names cannot cause the root, wherever and whenever it was made.

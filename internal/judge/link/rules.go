@@ -35,6 +35,7 @@ var rules = map[Purpose]rule{
 			within(drift.Recently, isReachedLimit),
 			never(isRoutine, not(isProven), not(limitIsReachedAnywhere)),
 			never(isInnocent),
+			never(isBesideSchedulersVerdict, not(isInError)),
 			never(not(isInError), not(allOf(rootIsFailingComponent, isLocated)), limitHasRoom),
 			within(drift.Recently, isInError,
 				anyOf(isServedHere, isLocated, rootIsClientFault, isOfServer, allOf(isFault, causeIs(c.ObjectMissing)))),
@@ -72,7 +73,7 @@ var rules = map[Purpose]rule{
 				anyOf(precedesOnset(drift.Recently), isWithin(drift.Recently), differsFromHealthyRun)),
 			// A cause that is known by itself, such as a full disk, is only linked to a change that it names.
 			never(hasKnownCause),
-			never(anyOf(isOlderThanItsFile, isClearedByDiagnosis)),
+			never(anyOf(isOlderThanItsFile, isClearedByDiagnosis, isBesideSchedulersVerdict)),
 			// RevertTracedObject covers the other objects.
 			never(isOfObject, not(servesFailingAddOn)),
 			never(rootIsOlderThanChange),
