@@ -80,6 +80,7 @@ func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
 	}
 	if w.readersAreHealthy(v) {
 		w.hastenLeaseHolders(ctx, v)
+		w.hastenDependents(ctx, v)
 	}
 	needed = without(needed, readers.blocked)
 	for _, name := range needed {

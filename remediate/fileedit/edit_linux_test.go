@@ -381,6 +381,16 @@ func TestEtcdKeepsQuorum(t *testing.T) {
 	}
 }
 
+func TestTheBackOffOfADependentEndsWithTheRepair(t *testing.T) {
+	r := newRig(t)
+	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash", "--outage=kube-apiserver")))
+	exited := r.Container("kube-apiserver")
+	r.must(r.fix("manifest etcd --remove-flag crash"))
+	if r.Container("kube-apiserver") == exited {
+		t.Error("the API server was not started again")
+	}
+}
+
 func TestADependencyThatWasDown(t *testing.T) {
 	r := newRig(t)
 	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")),

@@ -140,7 +140,7 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	}
 	// A repair does not wait for exercises that are bound to fail.
 	isDown := !e.readersAreHealthy(e.before) && !e.readersAreHealthy(e.observe(ctx, d))
-	if isDown || e.isUnfinished || e.kind.exerciseNeeds(e.before, d).isOutage {
+	if isDown || (d == txn.Forward && e.hasRefusedLogin()) || e.isUnfinished || e.kind.exerciseNeeds(e.before, d).isOutage {
 		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != setup.TryRunningPods })
 	}
 	if len(names) > 0 && e.node.Note != nil {
@@ -160,20 +160,28 @@ func (e *Edit) WasDown() bool {
 	if config, ok := e.kind.(*componentConfigEdit); ok && config.addsDefaultProfile(txn.Forward) {
 		return true
 	}
-	works := func(name string) bool {
-		var login part
-		if pod := e.before[name].pod; pod != nil {
-			login = e.before[access(pod.OnNode(pod.Flag("kubeconfig")))]
-		} else if name == kubelet {
-			login = e.before[access(e.node.kubelet)]
-		}
-		return e.before[name].ok() && (!login.seen || login.ok())
-	}
+	works := func(name string) bool { return e.before[name].ok() && !e.cannotLogIn(name) }
 	affected := e.kind.restarts(e.before)
 	if len(affected) == 0 {
 		affected = e.kind.readers(e.before)
 	}
 	return len(affected) > 0 && !slices.ContainsFunc(affected, works)
+}
+
+func (e *Edit) cannotLogIn(name string) bool {
+	var login part
+	if pod := e.before[name].pod; pod != nil {
+		login = e.before[access(pod.OnNode(pod.Flag("kubeconfig")))]
+	} else if name == kubelet {
+		login = e.before[access(e.node.kubelet)]
+	}
+	return login.seen && !login.ok()
+}
+
+// hasRefusedLogin reports whether the edit is of a scheduler or controller manager that cannot reach the API server.
+func (e *Edit) hasRefusedLogin() bool {
+	readers := e.kind.readers(e.before)
+	return len(readers) == 1 && e.before[readers[0]].pod != nil && e.cannotLogIn(readers[0])
 }
 
 // Exercised implements txn.Exerciser.

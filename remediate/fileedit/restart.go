@@ -56,6 +56,23 @@ func (e *Edit) hastenLeaseHolders(ctx context.Context, v view) {
 	}
 }
 
+// hastenDependents starts the components that were down together with one that the edit has repaired. For example, the
+// API server exits while etcd is down, and would sit out a back-off of up to five minutes.
+func (e *Edit) hastenDependents(ctx context.Context, v view) {
+	readers := e.kind.readers(v)
+	wasRepaired := func(role host.Role) bool {
+		return slices.ContainsFunc(readers, func(name string) bool { return v.role(name) == role && !e.before[name].ok() })
+	}
+	var down []string
+	for _, name := range without(v.names(), readers) {
+		needed := dependencies[v.role(name)]
+		if needed != "" && (wasRepaired(needed) || (needed == host.APIServer && wasRepaired(host.Etcd))) {
+			down = append(down, name)
+		}
+	}
+	e.hastenInOrder(ctx, v, down)
+}
+
 // dependencies has the component without which each other one cannot run.
 var dependencies = map[host.Role]host.Role{
 	host.APIServer:   host.Etcd,
