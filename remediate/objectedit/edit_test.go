@@ -125,7 +125,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodDelete && !dry:
 		delete(s.objects, at)
 	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings"}, path.Base(at)),
-		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "scanreports", "persistentvolumeclaims", "replicationcontrollers"}, path.Base(at)):
+		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "scanreports", "persistentvolumeclaims", "replicationcontrollers", "namespaces"}, path.Base(at)):
 		var items []document
 		for key, o := range s.objects {
 			if path.Dir(key) == at || strings.Replace(path.Dir(key), "/namespaces/shop", "", 1) == at {

@@ -166,8 +166,12 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	hasNotHelped := result.Verdict == proof.NotFixed && !result.IsCauseGone && len(record.ByHand) == 0
 	if l.Interactive && hasNotHelped && record.CanUndo() && ctx.Err() == nil {
 		l.offerUndo(ctx, record)
-	} else if result.Verdict == proof.Fixed && hasOtherRate(earlier, record.Problem) {
-		l.refresh(ctx)
+	}
+	if result.Verdict == proof.Fixed {
+		l.repaired, l.beforeRepair = record.Problem.ID, earlier
+		if hasOtherRate(earlier, record.Problem) {
+			l.refresh(ctx)
+		}
 	}
 	return result, nil
 }

@@ -69,11 +69,20 @@ func (l *Loop) nextQuestion(t tour, next report.Problem) string {
 
 func (l *Loop) nextProblem(t tour) (report.Problem, bool) {
 	for _, p := range l.latest.Problems {
-		if !t.passed[p.ID] && !proof.IsAftermath(p) {
+		if !t.passed[p.ID] && !proof.IsAftermath(p) && !l.isLeftover(p) {
 			return p, true
 		}
 	}
 	return report.Problem{}, false
+}
+
+// isLeftover reports whether a problem is only an echo of what the last plan has repaired.
+func (l *Loop) isLeftover(p report.Problem) bool {
+	if l.beforeRepair == nil {
+		return false
+	}
+	_, wasThere := findProblem(l.beforeRepair, p.ID)
+	return (!wasThere || p.ID == l.repaired) && proof.IsLeftover(l.latest, p)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -89,6 +90,18 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 		return len(x.Victims) == 0 || !pending.ReadsVictims(c.Needs)
 	}
 	return slices.DeleteFunc(slices.Clone(all), isUnneeded)
+}
+
+// IsLeftover reports whether a warning rests only on changed settings and on what was logged. Right after a repair, such a
+// warning that is new is about the repair's own change, and the errors that came before it.
+func IsLeftover(rep *report.Report, p report.Problem) bool {
+	if p.Status != checks.Warning {
+		return false
+	}
+	basis := rep.BasisOf(p)
+	isChange := p.Condition == condition.ConfigChanged
+	isMeasured := func(x report.Reading) bool { return !x.Logged && !x.IsChange }
+	return (isChange || !slices.ContainsFunc(basis.Causes, isMeasured)) && !slices.ContainsFunc(basis.Symptoms, isMeasured)
 }
 
 // IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.

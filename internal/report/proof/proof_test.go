@@ -249,3 +249,16 @@ func TestAWatchRunsOnlyTheChecksOfTheProof(t *testing.T) {
 		t.Errorf("got %d checks, want the first two", len(got))
 	}
 }
+
+func TestOnlyAWarningWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
+	for isLogged, want := range map[bool]bool{true: true, false: false} {
+		s := at(0).problem("edited", "file-changed").finding("errors", checks.Warning)
+		s.Findings[1].Logged = isLogged
+		p := &s.Problems[0]
+		p.Status, p.Condition = checks.Warning, condition.ConfigChanged
+		p.Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
+		if got := IsLeftover(&s.Report, *p); got != want {
+			t.Errorf("with a symptom that is logged (%t): got %t", isLogged, got)
+		}
+	}
+}

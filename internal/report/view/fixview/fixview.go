@@ -157,9 +157,9 @@ func Verdict(s *layout.Screen, x proof.Proof, r proof.Result, after *report.Repo
 	case r.Verdict == proof.CannotTell:
 		headline, rest = "Nothing shows that the problem is gone", r.Evidence
 	case r.IsCauseGone:
-		headline, rest = "The repair has removed its cause, but a second fault is in the way", r.Evidence[:1]
+		headline, rest = "The plan has done its part, but another fault is in the way", nil
 	case r.Remaining != nil:
-		headline, rest = answer.OfProblem(after, *r.Remaining, answer.Brief).Headline, r.Evidence[:1]
+		headline, rest = answer.OfProblem(after, *r.Remaining, answer.Brief).Headline, nil
 	}
 	s.Headline(tones[r.Verdict], strings.ToUpper(string(r.Verdict)), headline)
 	s.Gap()
@@ -168,9 +168,7 @@ func Verdict(s *layout.Screen, x proof.Proof, r proof.Result, after *report.Repo
 	}
 	var sentences []string
 	for _, clause := range rest {
-		if r.Remaining == nil || clause != r.Remaining.Root().Headline() {
-			sentences = append(sentences, layout.Sentence(clause))
-		}
+		sentences = append(sentences, layout.Sentence(clause))
 	}
 	s.Row("Evidence", sentences...)
 	if r.Remaining != nil {
