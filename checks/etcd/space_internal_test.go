@@ -105,9 +105,22 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 			"ktriage fix prune jobs.batch --cronjob sync -n ci",
 			"ktriage fix etcd-nospace",
 			"ktriage fix object cronjob/sync -n ci --set spec.suspend=true",
+			"ktriage fix prune jobs.batch --cronjob sync --wait-only -n ci",
+			"ktriage fix etcd-nospace --no-snapshot",
+			shrink,
 		}},
 		"Jobs that a client creates": {db(840, named("jobs.batch", "ci", "build-", 9000, 820)), "all of them named ci/build-*",
-			[]string{raise, "ktriage fix prune jobs.batch --prefix build- -n ci", shrink}},
+			[]string{raise, "ktriage fix prune jobs.batch --prefix build- -n ci", "ktriage fix etcd-nospace", shrink}},
+		"Jobs whose client has to be stopped by hand": {flood(func(d *filling) {
+			d.Resources[0].Resource, d.mayStopWriter, d.disk = "jobs.batch", false, &host.Place{}
+		}), "scaler", []string{
+			"ktriage fix prune jobs.batch --prefix a. -n ci",
+			"ktriage fix etcd-nospace",
+			"ktriage fix prune jobs.batch --prefix a. --wait-only -n ci",
+			"ktriage fix etcd-nospace --no-snapshot",
+			shrink,
+			"",
+		}},
 		"the Jobs of an operator": {with(db(840, named("jobs.batch", "ci", "", 9000, 820)), func(d *filling) {
 			d.Families[0].Origin = sample.Origin{Namespace: "ci", OwnerKind: "Backup", Owner: "nightly"}
 		}), "owned by Backup ci/nightly", []string{

@@ -85,32 +85,65 @@ func (d filling) remedies() []checks.Remedy {
 	case d.alarm && d.isCompactionEnough():
 		return append(shrink, verify)
 	}
-	var remedies []checks.Remedy
-	for _, way := range d.waysToMakeRoom() {
-		remedies = slices.Concat(remedies, way, d.stopWriter())
-	}
-	return append(remedies, verify)
+	return append(slices.Concat(d.waysToMakeRoom()...), verify)
 }
 
 // waysToMakeRoom returns the choices for a database that live objects fill, the best first. Deleting comes first only
 // for objects whose loss is known.
 func (d filling) waysToMakeRoom() [][]checks.Remedy {
 	deleting, isLossKnown := d.deleteEventsInEtcd()
-	if !isLossKnown {
-		shrink := d.shrinking()
-		shrink[0].Then = true // a deletion alone frees nothing
-		deleting = append([]checks.Remedy{d.deletion()}, shrink...)
+	if isLossKnown {
+		deleting = append(deleting, d.stopWriter()...)
+	} else {
+		deleting = d.deleteAndShrink()
 		_, prunesHelm := deleting[0].Action.(*edit.HelmHistory)
 		isLossKnown = prunesHelm || (d.holdsEvents() && !d.alarm)
 	}
 	raising := d.raiseQuota()
-	switch {
-	case raising == nil:
+	if raising == nil {
 		return [][]checks.Remedy{deleting}
-	case isLossKnown:
+	}
+	raising = append(raising, d.stopWriter()...)
+	if isLossKnown {
 		return [][]checks.Remedy{deleting, raising}
 	}
 	return [][]checks.Remedy{raising, deleting}
+}
+
+// deleteAndShrink returns a deletion with the steps that complete it. A deletion alone frees nothing.
+func (d filling) deleteAndShrink() []checks.Remedy {
+	deletion := d.deletion()
+	rest := slices.Concat(d.shrinking(), d.stopWriter())
+	if pruning, ok := deletion.Action.(*edit.Pruning); ok && pruning.Resource == edit.JobsResource && d.direct {
+		rest = d.shrinkingAfterJobs(*pruning)
+	}
+	for i := range rest {
+		rest[i].Then = true
+	}
+	return append([]checks.Remedy{deletion}, rest...)
+}
+
+// shrinkingAfterJobs returns the steps that follow a pruning of Jobs. The controllers then write each pod that they delete, and
+// each Job whose status is late. Those writes can raise the alarm, and the last compaction has to come after them.
+func (d filling) shrinkingAfterJobs(pruning edit.Pruning) []checks.Remedy {
+	clearNewAlarm := clearAlarm
+	clearNewAlarm.Title = "clear the NOSPACE alarm in case the controllers' writes have raised it"
+	if !d.alarm { // the pruning has waited for the controllers
+		return slices.Concat([]checks.Remedy{clearNewAlarm}, d.compactAndDefragment(), d.stopWriter())
+	}
+	pruning.WaitOnly = true
+	wait := checks.Remedy{
+		Title:  "wait until the controllers have deleted the Jobs' pods and updated the other Jobs",
+		Action: &pruning,
+		Risk:   checks.Disruptive, Cost: effect.Harmless,
+	}
+	clearNewAlarm.Action = command.RecipeWith(edit.EndNoSpace, edit.RecipeOptions{NoSnapshot: true}) // one was just saved
+	secondRound := slices.Concat([]checks.Remedy{wait, clearNewAlarm}, d.compactAndDefragment())
+	stop := d.stopWriter()
+	if len(stop) > 0 && stop[0].Action == nil { // a plan ends at its first step by hand
+		return slices.Concat([]checks.Remedy{clearAlarm}, secondRound, stop)
+	}
+	return slices.Concat([]checks.Remedy{clearAlarm}, stop, secondRound)
 }
 
 func (d filling) holdsEvents() bool { return d.Resources[0].Resource == "events" }
@@ -188,6 +221,10 @@ func (d filling) shrinking() []checks.Remedy {
 			Risk:  checks.Disruptive,
 		}}
 	}
+	return d.compactAndDefragment()
+}
+
+func (d filling) compactAndDefragment() []checks.Remedy {
 	// The default rule would skip a member unless the compaction has freed nearly half of its file.
 	options := edit.RecipeOptions{Rule: "free>=16*MiB"}
 	reclaim := defragment

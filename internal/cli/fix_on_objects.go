@@ -133,8 +133,10 @@ stay. So do those that Helm, a GitOps tool or an operator manages, because they
 would run again, and those that own a PersistentVolumeClaim. A report is deleted
 only if it has an owner reference. Objects with a finalizer stay.
 
-It works during etcd's NOSPACE alarm. Without --timeout, it stops after 30
-minutes.
+After deleting Jobs, it waits up to 5 minutes until their pods are gone and the
+other Jobs have their status, so that a compaction can follow. It can delete
+during etcd's NOSPACE alarm, but no controller works then. Run it again with
+--wait-only after the alarm. Without --timeout, it stops after 30 minutes.
 
 Exit codes: 0 done, 4 refused or nothing to delete, 5 stopped partway,
 64 usage error.`,

@@ -109,6 +109,7 @@ func pruningForm(fs *pflag.FlagSet) Reader {
 	selected := addAllNamespaces(fs, "include the objects of all namespaces")
 	fs.StringVar(&p.Prefix, "prefix", "", "only the objects whose names begin with this `text`")
 	fs.StringVar(&p.CronJob, "cronjob", "", "only the Jobs of the CronJob with this `name`")
+	fs.BoolVar(&p.WaitOnly, "wait-only", false, "delete nothing, and only wait for the controllers")
 	return func(args []string, namespace string) (_ Action, err error) {
 		if len(args) != 1 || args[0] == "" {
 			return nil, errors.New("expected one RESOURCE, such as jobs or policyreports")

@@ -19,6 +19,8 @@ type Pruning struct {
 	Namespace string
 	// Prefix and CronJob narrow the selection by the objects' names and by their owner.
 	Prefix, CronJob string
+	// WaitOnly deletes nothing. It waits for what the controllers still have to write after an earlier pruning of Jobs.
+	WaitOnly bool
 }
 
 // IsReportResource reports whether a custom resource is named as those of scanners are, such as policyreports.wgpolicyk8s.io.
@@ -35,6 +37,9 @@ func (p *Pruning) Args() []string {
 	}
 	if p.CronJob != "" {
 		args = append(args, "--cronjob", p.CronJob)
+	}
+	if p.WaitOnly {
+		args = append(args, "--wait-only")
 	}
 	return append(args, namespaceArgs(p.Namespace)...)
 }

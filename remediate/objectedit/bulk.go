@@ -42,5 +42,8 @@ func (d *bulkDeletion) result() (string, error) {
 	case d.changed > 0:
 		result += fmt.Sprintf(", and skipped %d that had changed", d.changed)
 	}
-	return result + "; etcd shrinks after a compaction and a defragmentation", nil
+	return result, nil
 }
+
+// shrinkingHint ends the result of a deletion that makes room in etcd.
+const shrinkingHint = "; etcd shrinks after a compaction and a defragmentation"

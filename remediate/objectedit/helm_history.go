@@ -130,5 +130,9 @@ func (p *HelmPruning) Do(ctx context.Context) (string, error) {
 			}
 		}
 	}
-	return d.result()
+	result, err := d.result()
+	if err != nil {
+		return "", err
+	}
+	return result + shrinkingHint, nil
 }

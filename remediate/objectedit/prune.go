@@ -26,7 +26,8 @@ import (
 // A Pruning deletes finished Jobs, or reports about other objects. It only deletes, so it works during etcd's NOSPACE alarm.
 type Pruning struct {
 	*Cluster
-	resource resource
+	resource  resource
+	selection *edit.Pruning
 	// obsolete has the objects to delete by their group, the oldest first.
 	obsolete map[pruningGroup][]metav1.ObjectMeta
 	// spared counts the selected objects that must stay.
@@ -44,16 +45,30 @@ const trackingLabel = "app.kubernetes.io/instance"
 // A prunable is what a pruning reads of an object.
 type prunable struct {
 	metav1.ObjectMeta `json:"metadata"`
-	Status            struct{ Conditions []batchv1.JobCondition }
+	Spec              struct {
+		Suspend   bool
+		ManagedBy string
+	}
+	Status struct {
+		StartTime  *metav1.Time
+		Conditions []batchv1.JobCondition
+	}
+}
+
+func (o prunable) hasCondition(kind batchv1.JobConditionType) bool {
+	return slices.ContainsFunc(o.Status.Conditions, func(c batchv1.JobCondition) bool {
+		return c.Type == kind && c.Status == corev1.ConditionTrue
+	})
+}
+
+func (o prunable) hasEnded() bool {
+	return o.hasCondition(batchv1.JobComplete) || o.hasCondition(batchv1.JobFailed)
 }
 
 // isFinishedJob reports whether a Job has ended and nothing would create it again, which would repeat its work.
 func (o prunable) isFinishedJob() bool {
-	hasEnded := slices.ContainsFunc(o.Status.Conditions, func(c batchv1.JobCondition) bool {
-		return (c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed) && c.Status == corev1.ConditionTrue
-	})
 	isUnmanaged := len(o.OwnerReferences) == 0 && ownership.Of(&o) == ownership.Owner{} && o.Labels[trackingLabel] == ""
-	return hasEnded && (isUnmanaged || o.cronJob() != "")
+	return o.hasEnded() && (isUnmanaged || o.cronJob() != "")
 }
 
 func (o prunable) cronJob() string {
@@ -69,7 +84,7 @@ func (c *Cluster) PlanPruning(ctx context.Context, selection *edit.Pruning) (*Pr
 	if err != nil {
 		return nil, err
 	}
-	p := &Pruning{Cluster: c, resource: r, obsolete: map[pruningGroup][]metav1.ObjectMeta{}}
+	p := &Pruning{Cluster: c, resource: r, selection: selection, obsolete: map[pruningGroup][]metav1.ObjectMeta{}}
 	switch {
 	case !p.isOfJobs() && !edit.IsReportResource(r.String()):
 		return nil, usererr.Usagef("only Jobs and reports, such as policyreports, can be pruned, not %s", r)
@@ -77,13 +92,17 @@ func (c *Cluster) PlanPruning(ctx context.Context, selection *edit.Pruning) (*Pr
 		return nil, usererr.Usagef("select the Jobs with --prefix or --cronjob")
 	case !p.isOfJobs() && selection.CronJob != "":
 		return nil, usererr.Usagef("--cronjob selects only Jobs")
+	case !p.isOfJobs() && selection.WaitOnly:
+		return nil, usererr.Usagef("--wait-only applies only to Jobs")
 	case !r.Namespaced && selection.Namespace != "":
 		return nil, usererr.Usagef("%s belong to no namespace, so they need --all-namespaces", r)
+	case selection.WaitOnly:
+		return p, nil
 	}
 	if err := p.findClaimOwners(ctx, selection.Namespace); err != nil {
 		return nil, needing(fmt.Errorf("cannot tell whether the Jobs own volumes: %w", err), "list on PersistentVolumeClaims")
 	}
-	if err := p.list(ctx, selection); err != nil {
+	if err := p.list(ctx); err != nil {
 		return nil, fmt.Errorf("list %s: %w", r, err)
 	}
 	for group, all := range p.obsolete {
@@ -125,16 +144,20 @@ func (p *Pruning) findClaimOwners(ctx context.Context, namespace string) error {
 	})
 }
 
-func (p *Pruning) list(ctx context.Context, selection *edit.Pruning) error {
+func (p *Pruning) list(ctx context.Context) error {
 	accept := asMetadataList
 	if p.isOfJobs() {
 		accept = asJSON
 	}
-	return listPages(ctx, p.api, p.resource.path(selection.Namespace), url.Values{"limit": {"100"}}, accept, func(o prunable) {
-		if strings.HasPrefix(o.Name, selection.Prefix) && o.cronJob() == selection.CronJob {
+	return listPages(ctx, p.api, p.resource.path(p.selection.Namespace), url.Values{"limit": {"100"}}, accept, func(o prunable) {
+		if p.isSelected(o) {
 			p.add(o)
 		}
 	})
+}
+
+func (p *Pruning) isSelected(o prunable) bool {
+	return strings.HasPrefix(o.Name, p.selection.Prefix) && o.cronJob() == p.selection.CronJob
 }
 
 // add accepts a report only if it has an owner, which is the object that a scanner has derived it from.
@@ -160,6 +183,9 @@ func (p *Pruning) groups() []pruningGroup {
 
 // Preview implements [txn.Action].
 func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
+	if p.selection.WaitOnly {
+		return []string{"wait up to " + checks.Span(backlogLimit) + " for the controllers, and change nothing"}, nil
+	}
 	for _, group := range p.groups() {
 		all := p.obsolete[group]
 		line := "delete " + checks.Count(len(all), p.resource.Kind)
@@ -190,7 +216,11 @@ func (p *Pruning) Selected() (uids []types.UID) {
 }
 
 // Do implements [txn.Action]. It skips a Job that has changed since the plan. Reports change all the time.
+// It then waits for the garbage collector, so that a compaction can follow at once.
 func (p *Pruning) Do(ctx context.Context) (string, error) {
+	if p.selection.WaitOnly {
+		return p.awaitBacklog(ctx), nil
+	}
 	// The default for Jobs is to orphan their pods, which adds a finalizer. That write fails during the alarm.
 	background := metav1.DeletePropagationBackground
 	d := bulkDeletion{Cluster: p.Cluster, noun: p.resource.Kind}
@@ -205,5 +235,12 @@ func (p *Pruning) Do(ctx context.Context) (string, error) {
 			}
 		}
 	}
-	return d.result()
+	result, err := d.result()
+	if err != nil {
+		return "", err
+	}
+	if p.isOfJobs() {
+		result += "; " + p.awaitBacklog(ctx)
+	}
+	return result + shrinkingHint, nil
 }

@@ -52,7 +52,7 @@ func TestOnlyFinishedJobsThatNothingRecreatesArePruned(t *testing.T) {
 		{"sync-4", "", complete},
 		{"sync-5", "", complete},
 	} {
-		const form = "{metadata: {creationTimestamp: '2026-01-%02dT00:00:00Z', %s}, status: {conditions: [%s]}}"
+		const form = "{metadata: {creationTimestamp: '2026-01-%02dT00:00:00Z', %s}, status: {startTime: '2026-02-01T00:00:00Z', conditions: [%s]}}"
 		s.put(jobs+job.name, parse(t, fmt.Sprintf(form, i+1, job.metadata, job.condition)))
 	}
 	s.put("/api/v1/namespaces/shop/persistentvolumeclaims/results", parse(t, "{metadata: {ownerReferences: [{uid: with-claim}]}}"))
