@@ -56,6 +56,9 @@
 // A list loses only its faulty entry. For example, an unknown plugin is removed from --enable-admission-plugins, and the
 // others stay. A list of cipher suites or addresses goes back as a whole if no error names an entry.
 //
+// A program names only the first flag or feature gate that it rejects. The edit of a static pod therefore also takes out the
+// others that its release certainly rejects, according to package lifecycle. A vendor's build keeps them.
+//
 // An API object goes back in one field, taint or line. That is the one that is invalid, that the failure points to, or
 // that is the only difference. Otherwise the step opens an editor, and ktriage fix revert lists a command for each
 // difference. A deleted object that is created again lacks the changes that were made after the last healthy run.

@@ -41,5 +41,7 @@ func restoringEntries(x drift.Drift) string {
 			parts = append(parts, fmt.Sprintf("correct %s to %s in %s", from, to, x.Setting))
 		}
 	}
-	return strings.Join(parts, ", ") + ", and keep its other entries"
+	return strings.Join(parts, ", ") + keepingOtherEntries
 }
+
+const keepingOtherEntries = ", and keep its other entries"

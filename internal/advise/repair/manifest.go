@@ -28,7 +28,7 @@ func Manifest(s *collectors.Snapshot, f checks.Finding, of Subject) []checks.Rem
 	if !ok {
 		return nil
 	}
-	r := p.repair(f)
+	r := p.withOtherRejected(p.repair(f))
 	if r.Title == "" {
 		return nil
 	}

@@ -163,10 +163,14 @@ func undoTogether(x drift.Drift, others drift.List, undo func(drift.Drift) check
 		mayBeRefused := setup.RowOf(y.Program(), y.Back()).Hazard.Guard == setup.Drained
 		return (isSameMistake(x, y) || (wasOverwritten && isLost(y) && !content.IsStorageKey(y.Setting))) && !hidesFiles && !mayBeRefused && hasCommand(y) && isRevert(undo(y))
 	}
+	isTakenOut := func(y drift.Drift) bool {
+		file, isFile := r.Action.(*edit.File)
+		return isFile && y.Aspect == drift.Flags && takesOutFlag(file, strings.TrimPrefix(y.Setting, "--"))
+	}
 	var left []string
 	for _, y := range others {
 		switch isJoined := slices.ContainsFunc(joined, func(z drift.Drift) bool { return z.Setting == y.Setting }); {
-		case isJoined, !mayShareEdit(x, y):
+		case isJoined, !mayShareEdit(x, y), isTakenOut(y):
 		case isRevert(r) && canJoin(y) && !slices.ContainsFunc(dependingOn(y, others), func(z drift.Drift) bool { return !canJoin(z) }):
 			joined = append(joined, y)
 		case y.Edit != setup.Custom && !slices.Contains(left, y.Setting):

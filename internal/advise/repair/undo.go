@@ -32,10 +32,10 @@ func Undo(l *entity.List, x drift.Drift) checks.Remedy {
 	p, found := find(all, ofFile)
 	if !found {
 		ofFile.Pod = ""
-		p, _ = find(slices.DeleteFunc(all, func(q pod) bool { return q.name != q.component }), ofFile)
+		p, _ = find(slices.DeleteFunc(slices.Clone(all), func(q pod) bool { return q.name != q.component }), ofFile)
 	}
 	p = p.withUndone(dependingOn(x, x.Others))
-	r := undoTogether(x, x.Others, p.undoOne)
+	r := p.undoAll(x, all)
 	for _, i := range l.Instances {
 		if i.Program == condition.Runtime && i.Node == x.Nodes[0] && i.Host != nil {
 			files, _ := host.Named.One(i.Host.View)
@@ -43,6 +43,18 @@ func Undo(l *entity.List, x drift.Drift) checks.Remedy {
 		}
 	}
 	return r
+}
+
+// undoAll takes back a change with all that belongs to it. One edit goes to all its nodes, so it removes further rejected
+// flags only if they run one image.
+func (p faultyPod) undoAll(x drift.Drift, all []pod) checks.Remedy {
+	hasOtherImage := func(q pod) bool { return q.name == p.name && slices.Contains(x.Nodes, q.node) && q.image != p.image }
+	return undoTogether(x, x.Others, func(y drift.Drift) checks.Remedy {
+		if y.Setting != x.Setting || slices.ContainsFunc(all, hasOtherImage) {
+			return p.undoOne(y)
+		}
+		return p.withOtherRejected(p.undoOne(y))
+	})
 }
 
 // withUndone returns the pod with the flags that it has after some changes are taken back.

@@ -1,0 +1,105 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+)
+
+const gatesFlag = "feature-gates"
+
+var (
+	longFlag = lazyregexp.New(`^[a-z][\w-]+$`)
+	// gateEntry leaves out the gates of another component than kube, which the table lacks.
+	gateEntry = lazyregexp.New(`^(?:kube:)?(\w+)=(\w+)$`)
+)
+
+// withOtherRejected extends an edit that takes out one flag or feature gate which the pod's release rejects to all the others.
+// A program names only the first, so it would not start after a narrower edit.
+func (p faultyPod) withOtherRejected(r checks.Remedy) checks.Remedy {
+	file, isFile := r.Action.(*edit.File)
+	build, isKnown := lifecycle.BuildOf(lifecycle.Program(p.component), kube.ImageTag(p.image))
+	if !isFile || !hasEdit(r) || !isKnown || p.healthy {
+		return r
+	}
+	flags, gates := p.rejected(build)
+	isFlagSettled := func(name string) bool { return takesOutFlag(file, name) }
+	isGateSettled := func(name string) bool { return takesOutGate(file, name) }
+	if !slices.ContainsFunc(flags, isFlagSettled) && !slices.ContainsFunc(gates, isGateSettled) {
+		return r // the failure is another, and says nothing for the table
+	}
+	var instructions []string
+	for _, name := range flags {
+		part := p.unknownFlag(name)
+		if isFlagSettled(name) || part.Title == "" {
+			continue
+		}
+		if other, ok := part.Action.(*edit.File); ok {
+			file.Changes = append(file.Changes, other.Changes...)
+			r.If = addClause(r.If, " and ", part.If)
+			instructions = append(instructions, part.Title)
+		}
+	}
+	if gates = slices.DeleteFunc(gates, isGateSettled); len(gates) > 0 {
+		for _, name := range gates {
+			file.Changes = append(file.Changes, edit.Change{Op: edit.RemoveGate, Name: name})
+		}
+		instructions = append(instructions, "remove "+checks.List(gates, len(gates))+" from --"+gatesFlag)
+	}
+	if len(instructions) > 0 {
+		more := fmt.Sprintf(", and %s, because version %s rejects them all", strings.Join(instructions, ", and "), build.Program.Release(build.Minor))
+		r.Title = andThen(strings.TrimSuffix(r.Title, keepingOtherEntries), more)
+	}
+	return r
+}
+
+// rejected returns the flags and feature gates of the pod with which a build certainly does not start.
+func (p pod) rejected(build lifecycle.Build) (flags, gates []string) {
+	for _, name := range p.flagNames() {
+		if longFlag().MatchString(name) && build.RejectsFlag(name) {
+			flags = append(flags, name)
+		}
+	}
+	if build.RejectsFlag(gatesFlag) {
+		return flags, nil
+	}
+	_, isEmulating := p.flags["emulated-version"]
+	for entry := range strings.SplitSeq(p.flags[gatesFlag], ",") {
+		m := gateEntry().FindStringSubmatch(strings.TrimSpace(entry))
+		if m == nil || slices.Contains(gates, m[1]) {
+			continue
+		}
+		value, err := strconv.ParseBool(m[2])
+		isAgainstLock := err == nil && !isEmulating && build.LocksGateAgainst(m[1], value)
+		if isAgainstLock || build.RejectsGate(m[1]) {
+			gates = append(gates, m[1])
+		}
+	}
+	return flags, gates
+}
+
+// takesOutFlag reports whether an edit removes or renames a flag.
+func takesOutFlag(file *edit.File, name string) bool {
+	return slices.ContainsFunc(file.Changes, func(c edit.Change) bool {
+		return c.Name == name && (c.Op == edit.RemoveFlag || c.Op == edit.RenameFlag)
+	})
+}
+
+// takesOutGate reports whether an edit removes a feature gate, or rewrites the list without it.
+func takesOutGate(file *edit.File, name string) bool {
+	return takesOutFlag(file, gatesFlag) || slices.ContainsFunc(file.Changes, func(c edit.Change) bool {
+		if c.Op == edit.SetFlag && c.Name == gatesFlag {
+			return !slices.ContainsFunc(strings.Split(c.Value, ","), func(entry string) bool {
+				return strings.HasPrefix(strings.TrimPrefix(strings.TrimSpace(entry), "kube:"), name+"=")
+			})
+		}
+		return c.Op == edit.RemoveGate && c.Name == name
+	})
+}
