@@ -260,6 +260,9 @@ func (p *planner) allPresent() error {
 	case edit.Disarm:
 		hint = "--allow-down proceeds without it"
 	}
+	if _, gap := etcd.Status.Of(p.snap, target(p.State.Down[0])); len(p.State.Down) == 1 && gap != nil && gap.Reason == collectors.Timeout {
+		return refusef(hint, "%s does not answer in time, so it is very slow or down: no member is changed meanwhile", p.State.Down[0])
+	}
 	return refusef(hint, "%s does not answer: no member is changed while another is down", checks.List(p.State.Down, 4))
 }
 

@@ -1,6 +1,8 @@
 package remediate
 
 import (
+	"time"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -28,6 +30,13 @@ const (
 	// failingWebhook is an admission webhook that cannot be called, and so rejects writes.
 	failingWebhook
 )
+
+// SlowMemberTimeout is how long a member with a slow disk may take to answer. Its status waits for the backend commit in
+// progress, and etcdctl starts slowly on its node.
+const SlowMemberTimeout = 20 * time.Second
+
+// RelievesSlowMember reports whether the recipe has to wait for a slow member. Its guards still need that member's answer.
+func (r *Recipe) RelievesSlowMember() bool { return tolerated[r.ID]&slowLeader != 0 }
 
 // RunsUnderNoSpace reports whether the plan must go ahead although etcd rejects writes for lack of space.
 func (p *Plan) RunsUnderNoSpace() bool { return p.tolerates(noSpaceAlarm) }

@@ -72,6 +72,20 @@ func TestASlowLeaderIsRelievedOnlyIfThatIsSafe(t *testing.T) {
 	}
 }
 
+func TestOnlyTheTransferWaitsForASlowMember(t *testing.T) {
+	for _, r := range Recipes {
+		if got := r.RelievesSlowMember(); got != (r == &Lead) {
+			t.Errorf("%s: got %t", r.ID, got)
+		}
+	}
+	for name, silent := range map[string]string{"cp-1": status1, "cp-3": status3} {
+		_, err := make3(t, &Lead, Options{To: "cp-2"}, map[string]string{silent: hangs})
+		if want := name + " does not answer in time"; !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
 func TestOnlyTheFormerLeaderMayStaySlow(t *testing.T) {
 	p, err := make3(t, &Lead, Options{To: "cp-2"}, nil)
 	if err != nil {

@@ -63,6 +63,9 @@ type Config struct {
 	// MinQueueWait is how long a request may wait for a free slot, however short the window; RequestTimeout if zero.
 	MinQueueWait time.Duration
 
+	// etcdTimeout is the least time that a connected etcd member gets for a call. See [Source.WaitForEtcd].
+	etcdTimeout time.Duration
+
 	// LocalEtcds returns the settings of the etcd processes on this machine, by flag name. It may be nil.
 	LocalEtcds func() []map[string]string
 	// LocalAPIServer returns the flags of the API server on this machine, by name. It may be nil.

@@ -122,15 +122,21 @@ func (a etcdAccess) withRemedy(g *collectors.Gap) *collectors.Gap {
 // the most that etcd is meant for, at no more than 200 MB/s.
 const hashWithin = 45 * time.Second
 
+// etcdCallTime returns how long a member may take to answer a call.
+func (s *Source) etcdCallTime(call *url.URL, usual time.Duration) time.Duration {
+	if call.Path == "/maintenance/hashkv" {
+		usual = max(usual, hashWithin)
+	}
+	return max(usual, s.config.etcdTimeout)
+}
+
 // callEtcd makes one remote procedure call to one member.
 func (s *Source) callEtcd(ctx context.Context, a attempt, u *url.URL, access etcdAccess, plain bool) (*collectors.Reply, *collectors.Gap) {
 	call, err := etcdCall(strings.TrimPrefix(u.Path, "/"), u.Query())
 	if err != nil {
 		return nil, collectors.Gapf(collectors.NotAsked, "%s: %v", a.way, err)
 	}
-	if u.Path == "/maintenance/hashkv" {
-		a.within = max(a.within, hashWithin)
-	}
+	a.within = s.etcdCallTime(u, a.within)
 	addr := "etcd " + u.Host
 	if f, dead := s.breaker.isDead(addr, itself); dead {
 		return nil, access.withRemedy(f.gap(a.way))

@@ -79,10 +79,7 @@ func (s *Source) execEtcd(ctx context.Context, a attempt, u *url.URL) (*collecto
 		return nil, noTurn(ctx, err).gap(a.way)
 	}
 	defer release()
-	within := s.config.RequestTimeout
-	if u.Path == "/maintenance/hashkv" {
-		within = max(within, hashWithin)
-	}
+	within := s.etcdCallTime(u, s.config.RequestTimeout)
 	inner, cancel := context.WithTimeout(ctx, 2*within) // half of it is etcdctl's
 	defer cancel()
 	began := time.Now()

@@ -52,6 +52,13 @@ func New(c Config) (*Source, error) {
 	return s, nil
 }
 
+// WaitForEtcd gives each etcd member at least that long to answer a call. The time for a connection stays as it is, so a member
+// that cannot be reached fails as soon as before. It must be called before the first request.
+func (s *Source) WaitForEtcd(timeout time.Duration) {
+	s.config.etcdTimeout = timeout
+	s.looks.least = max(s.looks.least, timeout) // the calls of a slow member keep their slots for that long
+}
+
 // Cost tells what the Source has asked so far.
 func (s *Source) Cost() collectors.Cost { return s.limit.cost() }
 

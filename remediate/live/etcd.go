@@ -110,6 +110,11 @@ type conn struct {
 // member connects to a member by its name and makes sure who answers: an
 // address may have been given to another, or lead to another cluster.
 func (a *Actuator) member(ctx context.Context, name string) (*conn, error) {
+	return a.memberWithin(ctx, name, brief)
+}
+
+// memberWithin is member with another time limit for the answer.
+func (a *Actuator) memberWithin(ctx context.Context, name string, limit time.Duration) (*conn, error) {
 	m, ok := a.config.State.Member(name)
 	if !ok {
 		return nil, fmt.Errorf("%s is not a member in the plan", name)
@@ -118,7 +123,7 @@ func (a *Actuator) member(ctx context.Context, name string) (*conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", name, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, brief)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	st, err := pb.NewMaintenanceClient(c).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
 	switch {
@@ -283,7 +288,7 @@ func (a *Actuator) moveLeader(ctx context.Context, x remediate.Action) (remediat
 	if err != nil {
 		return nil, notDone("%q is not a member ID", to.ID)
 	}
-	c, err := a.member(ctx, x.Target.Name)
+	c, err := a.memberWithin(ctx, x.Target.Name, 2*remediate.SlowMemberTimeout) // through exec, etcdctl gets half
 	if err != nil {
 		return nil, &remediate.NotDone{Err: err}
 	}

@@ -25,6 +25,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	if !ok {
 		return nil, fmt.Errorf("there is no recipe %q", p.Recipe)
 	}
+	s.awaitsSlowMember = recipe.RelievesSlowMember()
 	s.resumeRecovery(p)
 	run := &remediate.Run{
 		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say,

@@ -30,14 +30,6 @@ type recoverySource struct {
 	offNode bool   // the change is not about this machine, whose files may be those of another cluster
 }
 
-// timeLimit bounds one collection. In a recovery, timeouts of the dead node add up, and KV hashes follow.
-func (r *recoverySource) timeLimit() time.Duration {
-	if r == nil {
-		return remediate.LookFor
-	}
-	return 2 * time.Minute
-}
-
 func (r *recoverySource) over(src collectors.Source, window time.Duration) collectors.Source {
 	if r == nil {
 		return src

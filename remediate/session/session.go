@@ -40,6 +40,8 @@ type Session struct {
 	started  time.Time              // when that began
 	fallback []string               // members found through the API server, in case it goes down
 	recovery *recoverySource        // set for a membership change
+	// awaitsSlowMember is set for a recipe that relieves a slow member.
+	awaitsSlowMember bool
 
 	databases databaseCache
 }
@@ -57,7 +59,10 @@ func (s *Session) collect(ctx context.Context, at time.Time, window time.Duratio
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.recovery.timeLimit()+window)
+	if s.awaitsSlowMember {
+		src.WaitForEtcd(remediate.SlowMemberTimeout)
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeLimit()+window)
 	defer cancel()
 	started := time.Now()
 	c := collectors.Collect(ctx, s.recovery.over(src, window), at, window, collectors.Options{}, facts...)
@@ -68,6 +73,14 @@ func (s *Session) collect(ctx context.Context, at time.Time, window time.Duratio
 	}
 	s.rememberMembers(c.Snapshot)
 	return c.Snapshot, nil
+}
+
+// timeLimit bounds one collection. The timeouts of a slow or dead member add up, and in a recovery KV hashes follow.
+func (s *Session) timeLimit() time.Duration {
+	if s.recovery != nil || s.awaitsSlowMember {
+		return 2 * time.Minute
+	}
+	return remediate.LookFor
 }
 
 func (s *Session) rememberMembers(snap *collectors.Snapshot) {
@@ -120,6 +133,7 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 		}
 		o.File = file
 	}
+	s.awaitsSlowMember = r.RelievesSlowMember()
 	if err := s.prepareRecovery(ctx, r); err != nil {
 		return nil, err
 	}
