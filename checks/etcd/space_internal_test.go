@@ -57,6 +57,18 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		return with(d, change)
 	}
 	const deleteEvents = "ktriage fix etcd-nospace --delete-events"
+	const pruneReports = "ktriage fix prune scanreports.example.com -n ci"
+	reports := func(count, size int64, owners ...string) filling {
+		var families []load.Holding
+		for _, owner := range owners {
+			f := named("scanreports.example.com", "ci", "scan-", count, size)
+			if owner != "" {
+				f.Origin = sample.Origin{Namespace: "ci", OwnerKind: "Pod", Owner: owner}
+			}
+			families = append(families, f)
+		}
+		return with(db(890, families...), alarm)
+	}
 	small := named("configmaps", "shop", "a-", 10, 50)
 	for name, tt := range map[string]struct {
 		filling
@@ -132,6 +144,22 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		"a scanner's reports": {with(db(840, named("scanreports.example.com", "ci", "", 9000, 820)), func(d *filling) {
 			d.Families[0].Origin = sample.Origin{Namespace: "ci", OwnerKind: "Pod", Owner: "web"}
 		}), "scanreports", []string{raise, "ktriage fix prune scanreports.example.com -n ci", shrink}},
+		"an alarm over a scanner's reports": {reports(9000, 870, "web"), "scanreports", []string{pruneReports, "ktriage fix etcd-nospace", raise, disarm}},
+		"reports that take longer to delete than the restarts": {reports(200000, 870, "web"), "scanreports",
+			[]string{raise, disarm, pruneReports, "ktriage fix etcd-nospace"}},
+		"reports of which too few have an owner": {with(reports(9000, 2000, "", "web"), func(d *filling) {
+			d.Families[1].Bytes, d.Families[1].Count = mib, 1
+			d.Space = etcd.Space{Size: 1000 * mib, InUse: 1000 * mib, Quota: 1000 * mib}
+			d.Families[0].Bytes, d.Resources[0].Bytes, d.Live = 990*mib, 991*mib, 991*mib
+		}), "scanreports", []string{raise, disarm, pruneReports, "ktriage fix etcd-nospace"}},
+		"an alarm over Jobs, whose logs cannot be written again": {with(db(890, named("jobs.batch", "ci", "build-", 900, 870)), alarm), "ci/build-*", []string{
+			raise, disarm,
+			"ktriage fix prune jobs.batch --prefix build- -n ci",
+			"ktriage fix etcd-nospace",
+			"ktriage fix prune jobs.batch --prefix build- --wait-only -n ci",
+			"ktriage fix etcd-nospace --no-snapshot",
+			shrink,
+		}},
 		"the writer has stopped": {flood(func(d *filling) { d.Source.IsWriting = false }), "scaler",
 			[]string{deleteEvents + " --namespaces ci", raise, disarm}},
 		"the largest quota": {flood(func(d *filling) {

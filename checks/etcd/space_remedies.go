@@ -88,26 +88,61 @@ func (d filling) remedies() []checks.Remedy {
 	return append(slices.Concat(d.waysToMakeRoom()...), verify)
 }
 
-// waysToMakeRoom returns the choices for a database that live objects fill, the best first. Deleting comes first only
-// for objects whose loss is known.
+// waysToMakeRoom returns the choices for a database that live objects fill, the best first.
 func (d filling) waysToMakeRoom() [][]checks.Remedy {
-	deleting, isLossKnown := d.deleteEventsInEtcd()
-	if isLossKnown {
+	deleting, isDeletingBetter := d.deleteEventsInEtcd()
+	if isDeletingBetter {
 		deleting = append(deleting, d.stopWriter()...)
 	} else {
 		deleting = d.deleteAndShrink()
-		_, prunesHelm := deleting[0].Action.(*edit.HelmHistory)
-		isLossKnown = prunesHelm || (d.holdsEvents() && !d.alarm)
+		isDeletingBetter = d.isBetterThanMoreQuota(deleting[0])
 	}
 	raising := d.raiseQuota()
 	if raising == nil {
 		return [][]checks.Remedy{deleting}
 	}
 	raising = append(raising, d.stopWriter()...)
-	if isLossKnown {
+	if isDeletingBetter {
 		return [][]checks.Remedy{deleting, raising}
 	}
 	return [][]checks.Remedy{raising, deleting}
+}
+
+// isBetterThanMoreQuota reports whether a deletion comes before a larger quota. It must lose no user data, such as the logs of Jobs.
+func (d filling) isBetterThanMoreQuota(deletion checks.Remedy) bool {
+	switch action := deletion.Action.(type) {
+	case *edit.HelmHistory:
+		return true
+	case *edit.Pruning:
+		return edit.IsReportResource(action.Resource) && d.alarm && d.endsAlarmSooner(action.Namespace)
+	}
+	return d.holdsEvents() && !d.alarm
+}
+
+// Rough durations of the ways out of an alarm. They only decide which is offered first.
+const (
+	// memberRestartTime is for the edit of one member's manifest with its verification. Three members took 287 s.
+	memberRestartTime = 95 * time.Second
+	// deletionTime is for one object. ktriage deletes them one after the other.
+	deletionTime = 20 * time.Millisecond
+	// copyTimePerGiB is for a defragmentation or a snapshot.
+	copyTimePerGiB = 10 * time.Second
+)
+
+// endsAlarmSooner reports whether deleting the reports of a namespace, or of all, makes enough room, and takes less time
+// than restarting every member. Only reports with an owner are deleted.
+func (d filling) endsAlarmSooner(namespace string) bool {
+	deleted := slices.DeleteFunc(slices.Clone(d.Families), func(f load.Holding) bool {
+		return f.Owner == "" || (namespace != "" && f.Namespace != namespace)
+	})
+	share, reports := d.weight(deleted...)/d.weight(d.Families...), d.Resources[0]
+	freed := int64(share * float64(reports.Bytes))
+	if !d.fitsWithout(freed) {
+		return false
+	}
+	copied := d.Size + int64(d.members)*(d.kept()-freed) // the snapshot, and each member's defragmentation
+	deleting := share*float64(reports.Count)*deletionTime.Seconds() + float64(copied)/(1<<30)*copyTimePerGiB.Seconds()
+	return deleting < float64(d.members)*memberRestartTime.Seconds()
 }
 
 // deleteAndShrink returns a deletion with the steps that complete it. A deletion alone frees nothing.
