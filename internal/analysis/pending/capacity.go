@@ -83,7 +83,7 @@ func (g *grouper) missingCapacity(x Group) []Change {
 	if i := slices.IndexFunc(top, func(h holding) bool { return h.Kind != "Node" }); i >= 0 && !countsPods {
 		summary += fmt.Sprintf("; or lower the replicas or requests of %s, which holds %s", top[i].Workload, inWords(top[i].amount))
 	}
-	return []Change{{Summary: summary, lacksCapacity: true, keepsRollout: true}}
+	return []Change{{Summary: summary, lacksCapacity: true}}
 }
 
 func (c Change) cutsRequest() bool {

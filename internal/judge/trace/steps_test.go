@@ -222,6 +222,10 @@ func TestSteps(t *testing.T) {
 		{"a label that no node ever had", scene{}.workers().waits("web-new-1", blue, ""), "pool", "pool=blue", true},
 		{"a pod may need its memory", scene{}.workers().waits("web-new-1", "", "resources: {requests: {memory: 64Gi}}"),
 			"insufficient memory", "add a node with at least 64 GiB memory", true},
+		{"a raised request is taken back before capacity is added",
+			scene{}.node("w1", "", "").runs("hog-a-1", "w1", "", cpu("2")).waits("web-new-1", "", cpu("3")).
+				replicaSet("old", 1, 1, cpu("1")).replicaSet("new", 2, 0, cpu("3")),
+			"insufficient cpu", "take back the part of the rollout of Deployment web that raised the cpu request from 1 to 3", true},
 		{"a rollout that is nearly through",
 			scene{}.workers().waits("web-new-1", "", cpu("64")).replicaSet("old", 1, 1, cpu("1")).replicaSet("new", 2, 9, cpu("64")),
 			"insufficient cpu", "and keep the rest", true},
