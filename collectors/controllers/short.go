@@ -24,6 +24,7 @@ type Short struct {
 	Kind            string // "ReplicaSet", "StatefulSet", "DaemonSet", "Job"
 	Namespace, Name string
 	Deployment      string            // of a ReplicaSet; empty if it has none
+	CronJob         string            // of a Job; empty if it has none
 	Labels          map[string]string // of its pods
 	Missing         int
 	Since           time.Time // when it was last written
@@ -134,6 +135,11 @@ func short(o objects.Object) (Short, bool) {
 		x.Missing = int(o.Status.DesiredNumberScheduled - o.Status.CurrentNumberScheduled)
 	case *batchv1.Job:
 		x.Kind, t = "Job", o.Spec.Template
+		for _, r := range o.OwnerReferences {
+			if r.Kind == "CronJob" && r.APIVersion == batchv1.SchemeGroupVersion.String() {
+				x.CronJob = r.Name
+			}
+		}
 		if suspended(o) || ended(o) {
 			return x, false
 		}

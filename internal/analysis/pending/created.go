@@ -182,7 +182,7 @@ func (r refusal) subject() subject {
 	if r.Deployment != "" {
 		o = pods.Owner{Kind: "Deployment", Name: r.Deployment}
 	}
-	return subject{ns: r.Namespace, owner: o, labels: r.Labels, rejected: true}
+	return subject{ns: r.Namespace, owner: o, labels: r.Labels, rejected: true, cronJob: r.CronJob}
 }
 
 // advise adds numbers to the group, and returns its changes.

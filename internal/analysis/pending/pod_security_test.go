@@ -45,3 +45,15 @@ func TestANodeAgentIsNotAskedToComply(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCronJobOfARejectedJobIsEdited(t *testing.T) {
+	const message = `violates PodSecurity "restricted:latest": runAsUser=0 (pod must not set runAsUser=0)`
+	short := controllers.Short{Kind: "Job", Namespace: "shop", Name: "export-29000000", CronJob: "export", Missing: 1, Message: message}
+	first := NotCreatedGroups(Input{Shortage: controllers.Shortage{Of: []controllers.Short{short}}})[0].Changes[0]
+	if got, want := strings.Join(first.Commands, "\n"), "kubectl -n shop edit cronjob/export"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if want := "afterwards delete Job export-29000000"; !strings.Contains(first.Summary, want) {
+		t.Errorf("got %q, want %q in it", first.Summary, want)
+	}
+}

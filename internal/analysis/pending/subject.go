@@ -24,6 +24,8 @@ type subject struct {
 	partial bool
 	// rejected says that the pod was never created.
 	rejected bool
+	// cronJob has created the Job whose pods are rejected. It is empty for any other subject.
+	cronJob  string
 	siblings siblings
 	// keptClosed are the nodes that the change in hand would reopen, although they were probably closed on purpose.
 	keptClosed []string
@@ -115,6 +117,9 @@ func (s subject) editor(summary string) Change {
 
 // byHand opens the pod's spec in an editor. An object whose spec cannot change is created again.
 func (s subject) byHand(summary string) Change {
+	if s.cronJob != "" {
+		return s.editCronJob(summary)
+	}
 	again := func(kind string, name any) []line {
 		file := verbatim("ktriage-" + kind + ".yaml") // pod.yaml may be the operator's own manifest
 		return []line{s.kubectl("get %s %s -o yaml > %s", kind, name, file), sh("vi %s", file), sh("kubectl replace --force -f %s", file)}
@@ -131,6 +136,15 @@ func (s subject) byHand(summary string) Change {
 		repair = append([]line{s.kubectl("edit %s", s.object())}, s.replace()...)
 	}
 	return Change{Summary: strings.Join(clauses, "; "), repair: repair, target: s.target(true)}
+}
+
+// editCronJob opens the template from which the next Jobs are made. The template of the present Job cannot change.
+func (s subject) editCronJob(summary string) Change {
+	cronJob := s.target(false)
+	cronJob.Workload = Workload{Kind: "CronJob", Namespace: s.ns, Name: s.cronJob}
+	summary += "; it is in spec.jobTemplate of CronJob " + s.cronJob +
+		"; afterwards delete " + s.holder() + ", which keeps the old template and can hold up the next run"
+	return Change{Summary: summary, repair: []line{s.kubectl("edit cronjob/%s", s.cronJob)}, target: cronJob}
 }
 
 // patch returns the change of fields of the pod's spec, where that is kept.
