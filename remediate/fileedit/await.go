@@ -80,6 +80,8 @@ func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
 	}
 	if w.readersAreHealthy(v) {
 		w.hastenLeaseHolders(ctx, v)
+	}
+	if w.readersAreHealthy(v) && w.direction == txn.Forward {
 		w.hastenDependents(ctx, v)
 	}
 	needed = without(needed, readers.blocked)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -113,6 +114,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	r := e.kind.review(ctx, d)
 	warnings, harm := e.checkHazards(ctx, d)
 	p.Notes = slices.Concat(p.Notes, r.notes, e.announceStorage(ctx, d), e.exercisePlan(d).Notes(), warnings, r.warnings, e.unchecked)
+	if waiting := e.waitingSchedulers(e.before); len(waiting) > 0 && d == txn.Forward {
+		p.Notes = append(p.Notes, "then restarts "+phrase.And(waiting)+", which cannot reach the API server, so that it reconnects at once")
+	}
 	p.Details = e.exercisePlan(d).Details()
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
 }

@@ -56,21 +56,40 @@ func (e *Edit) hastenLeaseHolders(ctx context.Context, v view) {
 	}
 }
 
-// hastenDependents starts the components that were down together with one that the edit has repaired. For example, the
-// API server exits while etcd is down, and would sit out a back-off of up to five minutes.
-func (e *Edit) hastenDependents(ctx context.Context, v view) {
+// dependents returns the components that need one which is down, and which the edit repairs.
+func (e *Edit) dependents(v view) (names []string) {
 	readers := e.kind.readers(v)
-	wasRepaired := func(role host.Role) bool {
+	isRepaired := func(role host.Role) bool {
 		return slices.ContainsFunc(readers, func(name string) bool { return v.role(name) == role && !e.before[name].ok() })
 	}
-	var down []string
 	for _, name := range without(v.names(), readers) {
 		needed := dependencies[v.role(name)]
-		if needed != "" && (wasRepaired(needed) || (needed == host.APIServer && wasRepaired(host.Etcd))) {
-			down = append(down, name)
+		if needed != "" && (isRepaired(needed) || (needed == host.APIServer && isRepaired(host.Etcd))) {
+			names = append(names, name)
 		}
 	}
-	e.hastenInOrder(ctx, v, down)
+	return names
+}
+
+// waitingSchedulers returns the dependent schedulers that run, and could not reach the API server before the edit.
+// A scheduler retries its lists only every 30 to 60 seconds, and takes the Lease once it has them all.
+func (e *Edit) waitingSchedulers(v view) []string {
+	isOther := func(name string) bool {
+		return v.role(name) != host.Scheduler || !v[name].running || !e.cannotLogIn(name)
+	}
+	return slices.DeleteFunc(e.dependents(v), isOther)
+}
+
+// hastenDependents ends the back-off of the components that were down together with the repaired one. For example, the
+// API server exits while etcd is down, and would wait for up to five minutes.
+func (e *Edit) hastenDependents(ctx context.Context, v view) {
+	e.hastenInOrder(ctx, v, e.dependents(v))
+	for _, name := range without(e.waitingSchedulers(v), e.hastened) {
+		if v[string(host.APIServer)].ok() {
+			e.hastened = append(e.hastened, name)
+			_ = e.node.restart(ctx, name, v[name]) // otherwise the back-off ends by itself
+		}
+	}
 }
 
 // dependencies has the component without which each other one cannot run.

@@ -152,7 +152,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
 		wait = 0
 	}
-	earlier := l.latest
+	earlier, ended := l.latest, l.Console.Now()
 	result := l.prove(ctx, record.Problem, view, wait)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied {
 		result.Verdict = proof.CannotTell
@@ -168,7 +168,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.offerUndo(ctx, record)
 	}
 	if result.Verdict == proof.Fixed {
-		l.repaired, l.beforeRepair = record.Problem.ID, earlier
+		l.success = &success{record.Problem, earlier, ended}
 		if hasOtherRate(earlier, record.Problem) {
 			l.refresh(ctx)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -69,20 +70,27 @@ func (l *Loop) nextQuestion(t tour, next report.Problem) string {
 
 func (l *Loop) nextProblem(t tour) (report.Problem, bool) {
 	for _, p := range l.latest.Problems {
-		if !t.passed[p.ID] && !proof.IsAftermath(p) && !l.isLeftover(p) {
+		if !t.passed[p.ID] && !l.isOver(p) {
 			return p, true
 		}
 	}
 	return report.Problem{}, false
 }
 
-// isLeftover reports whether a problem is only an echo of what the last plan has repaired.
-func (l *Loop) isLeftover(p report.Problem) bool {
-	if l.beforeRepair == nil {
-		return false
+// A success is a plan whose proof has passed.
+type success struct {
+	proof  proof.Proof
+	before *report.Report
+	at     time.Time // the end of the plan
+}
+
+// isOver reports whether a problem of the latest report is only what an outage or the last repair has left behind.
+func (l *Loop) isOver(p report.Problem) bool {
+	if proof.IsAftermath(p) || l.success == nil {
+		return proof.IsAftermath(p)
 	}
-	_, wasThere := findProblem(l.beforeRepair, p.ID)
-	return (!wasThere || p.ID == l.repaired) && proof.IsLeftover(l.latest, p)
+	_, wasThere := findProblem(l.success.before, p.ID)
+	return (!wasThere || p.ID == l.success.proof.ID) && l.success.proof.IsLeftover(l.latest, p, l.success.at)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

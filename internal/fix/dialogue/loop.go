@@ -68,11 +68,9 @@ type Loop struct {
 	// latest is the newest report, and diagnosedCluster the cluster that was selected when the first diagnosis began.
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
-	// repaired is the ID of the last problem that was fixed, and beforeRepair the report that had it.
-	repaired        string
-	beforeRepair    *report.Report
-	hasPrinted      bool
-	hasOfferedNodes bool
+	success          *success // the last one
+	hasPrinted       bool
+	hasOfferedNodes  bool
 }
 
 // draw prints a part of the dialogue, one empty line below the previous one.

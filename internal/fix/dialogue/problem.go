@@ -192,10 +192,10 @@ func (l *Loop) choose(ctx context.Context, repairs []report.Repair) (report.Repa
 
 // HasCriticalProblem reports whether the latest diagnosis has one.
 func (l *Loop) HasCriticalProblem() bool {
-	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, isCritical)
+	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, l.isCritical)
 }
 
-func isCritical(p report.Problem) bool { return p.Status == checks.Critical && !proof.IsAftermath(p) }
+func (l *Loop) isCritical(p report.Problem) bool { return p.Status == checks.Critical && !l.isOver(p) }
 
 // nameNextProblem keeps a fixed problem from passing for a healthy cluster.
 func (l *Loop) nameNextProblem() {
@@ -203,7 +203,7 @@ func (l *Loop) nameNextProblem() {
 	if !found {
 		return
 	}
-	if i := slices.IndexFunc(l.latest.Problems, isCritical); i >= 0 {
+	if i := slices.IndexFunc(l.latest.Problems, l.isCritical); i >= 0 {
 		p = l.latest.Problems[i]
 	}
 	next := p.FixCommand

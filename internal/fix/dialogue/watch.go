@@ -21,6 +21,8 @@ const (
 	diagnoseEvery = 10 * time.Second
 	// settleTime is how long an obstacle must stay before ktriage gives up. It outlasts the 15 seconds of a leader's Lease.
 	settleTime = 20 * time.Second
+	// reconnectTime is how long clients of an API server that was down may take to list again, and then to get their Lease.
+	reconnectTime = 100 * time.Second
 	// longestPause is the most time between two looks.
 	longestPause = 5 * time.Second
 )
@@ -120,7 +122,7 @@ func (w *watch) cannotPass(result proof.Result) bool {
 	switch p := result.Remaining; {
 	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal():
 		obstacle = string(result.Verdict)
-	case p != nil && needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
+	case p != nil && w.needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
 		obstacle = p.ID
 	}
 	if now := w.Console.Now(); obstacle != w.obstacle {
@@ -129,9 +131,16 @@ func (w *watch) cannotPass(result proof.Result) bool {
 	return obstacle != "" && w.Console.Now().Sub(w.obstacleSince) >= settleTime
 }
 
-func needsRepair(p report.Problem) bool {
-	hasCause := p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely
-	return hasCause && !p.CauseEnded && !p.Dormant
+// needsRepair reports whether a problem will not end by itself. After an outage, a client that only waits looks like a fault.
+func (w *watch) needsRepair(p report.Problem) bool {
+	mayReconnect := slices.Contains(w.proof.Functions, function.Write) && w.Console.Now().Sub(w.repaired) < reconnectTime
+	switch {
+	case p.CauseEnded, p.Dormant:
+		return false
+	case mayReconnect:
+		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0
+	}
+	return p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely
 }
 
 // pause ends early when a canary finishes.

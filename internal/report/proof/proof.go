@@ -92,16 +92,19 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 	return slices.DeleteFunc(slices.Clone(all), isUnneeded)
 }
 
-// IsLeftover reports whether a warning rests only on changed settings and on what was logged. Right after a repair, such a
-// warning that is new is about the repair's own change, and the errors that came before it.
-func IsLeftover(rep *report.Report, p report.Problem) bool {
-	if p.Status != checks.Warning {
-		return false
-	}
+// IsLeftover reports whether a problem of the report after a passed proof is only an echo of the repair. It then rests on
+// the repair's own change, or on errors that are still in a log. Only a problem that is new or the repaired one can be.
+func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Time) bool {
 	basis := rep.BasisOf(p)
-	isChange := p.Condition == condition.ConfigChanged
-	isMeasured := func(x report.Reading) bool { return !x.Logged && !x.IsChange }
-	return (isChange || !slices.ContainsFunc(basis.Causes, isMeasured)) && !slices.ContainsFunc(basis.Symptoms, isMeasured)
+	isPresent := func(r report.Reading) bool {
+		if p.Status == checks.Warning || !r.Logged {
+			return !r.Logged && !r.IsChange
+		}
+		periods := rep.Find(r.Check, r.Target).Periods
+		return len(periods) == 0 || periods[len(periods)-1].To.After(repaired)
+	}
+	isCauseOver := p.Condition == condition.ConfigChanged || !slices.ContainsFunc(basis.Causes, isPresent)
+	return isCauseOver && (p.ID == x.ID || !slices.ContainsFunc(basis.Symptoms, isPresent))
 }
 
 // IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.

@@ -257,8 +257,18 @@ func TestOnlyAWarningWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
 		p := &s.Problems[0]
 		p.Status, p.Condition = checks.Warning, condition.ConfigChanged
 		p.Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
-		if got := IsLeftover(&s.Report, *p); got != want {
+		if got := (Proof{}).IsLeftover(&s.Report, *p, repaired); got != want {
 			t.Errorf("with a symptom that is logged (%t): got %t", isLogged, got)
+		}
+	}
+}
+
+func TestACriticalProblemIsALeftoverOnlyIfItsErrorsPrecedeTheRepair(t *testing.T) {
+	for lastLogged, want := range map[time.Duration]bool{-time.Second: true, time.Second: false} {
+		s := at(time.Minute).problem("swap", "kubelet-log")
+		s.Findings[0].Logged, s.Findings[0].Periods = true, []report.Period{{To: repaired.Add(lastLogged)}}
+		if got := (Proof{ID: "swap"}).IsLeftover(&s.Report, s.Problems[0], repaired); got != want {
+			t.Errorf("last logged %s after the repair: got %t", lastLogged, got)
 		}
 	}
 }
