@@ -95,12 +95,24 @@ func (p Plan) Without(names []Name) Plan {
 	return p
 }
 
-// Details describes the tests in the preview of an edit.
-func (p Plan) Details() (notes []string) {
-	var names, created []string
+// Details names the tests in the preview of an edit.
+func (p Plan) Details() []string {
+	var names []string
+	for _, d := range selected(p.Names()) {
+		names = append(names, string(d.name))
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"tests the cluster before and after the edit; the tests are named " + phrase.And(names) + " (--skip-exercise=NAME leaves one out)"}
+}
+
+// Notes says in the preview of an edit what the tests write, and what they cannot show.
+func (p Plan) Notes() (notes []string) {
+	var created []string
 	var stages []canary.Stage
 	for _, d := range selected(p.Names()) {
-		names, stages = append(names, string(d.name)), append(stages, d.stages...)
+		stages = append(stages, d.stages...)
 	}
 	if slices.Contains(stages, canary.Written) {
 		created = append(created, "a ConfigMap")
@@ -111,17 +123,9 @@ func (p Plan) Details() (notes []string) {
 	if slices.Contains(stages, canary.Exposed) {
 		created = append(created, "a Service")
 	}
-	if len(names) > 0 {
-		notes = append(notes, "tests the cluster before and after the edit; the tests are named "+phrase.And(names)+" (--skip-exercise=NAME leaves one out)")
-	}
 	if len(created) > 0 {
 		notes = append(notes, "for the tests, creates and deletes "+phrase.And(created)+" in namespace default")
 	}
-	return notes
-}
-
-// Notes says in the preview of an edit what the tests cannot show.
-func (p Plan) Notes() (notes []string) {
 	for _, reason := range p.Unseen {
 		notes = append(notes, "cannot fully verify the edit, because "+reason)
 	}

@@ -30,7 +30,7 @@ type Edit struct {
 	record
 	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
 	Risk string
-	// Brief shows an object that is created or deleted in one line.
+	// Brief shows an object that is deleted in one line.
 	Brief bool
 	Pace  Pace
 
@@ -253,7 +253,8 @@ const mostShownWhole = 3
 func (e *Edit) diff(x *object, now, next document) string {
 	m := meta(x.either())
 	name := strings.ToLower(m.GetKind()) + "/" + m.GetName()
-	if (e.Brief || len(e.Objects) > mostShownWhole) && (now == nil) != (next == nil) {
+	isOneLine := len(e.Objects) > mostShownWhole || (e.Brief && next == nil)
+	if isOneLine && (now == nil) != (next == nil) {
 		verb := "create"
 		if next == nil {
 			verb = "delete"

@@ -14,7 +14,7 @@ type Pace int
 const (
 	Alone       Pace = iota
 	BeforeProof      // it is a step of a plan, which ends with the proof of its problem
-	BeforeEdit       // the plan's next step edits an object too, and its verification looks at the same signs
+	BeforeEdit       // the plan's next step edits an object too
 )
 
 // actingAtOnce are the kinds that decide on requests or on the placement of new pods. The API servers and the scheduler
@@ -30,11 +30,13 @@ func (e *Edit) holdTime() time.Duration {
 	switch {
 	case e.Pace == Alone, e.network != nil, slices.ContainsFunc(e.Objects, (*object).mayActLate):
 		return settle
-	case e.Pace == BeforeEdit:
+	case e.Pace == BeforeEdit && !slices.ContainsFunc(e.Objects, (*object).stays): // without a webhook or policy, no further request fails
 		return 0
 	}
 	return settle / 10
 }
+
+func (x *object) stays() bool { return x.After != nil }
 
 // mayActLate reports whether harm may show only after some seconds, or an owner may put the old content back by then.
 func (x *object) mayActLate() bool {

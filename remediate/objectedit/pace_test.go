@@ -24,4 +24,8 @@ func TestOnlyAnEditThatActsAtOnceIsWatchedBrieflyInAPlan(t *testing.T) {
 			t.Errorf("%s at pace %d: got %s, want %s", c.object, c.pace, got, c.want)
 		}
 	}
+	changed := Edit{Pace: BeforeEdit, record: record{Objects: []*object{{Before: parse(t, webhook), After: parse(t, webhook)}}}}
+	if got := changed.holdTime(); got != settle/10 {
+		t.Errorf("a webhook that is changed and not deleted: got %s", got)
+	}
 }

@@ -28,6 +28,7 @@ const retryAnnotation = "ktriage.dev/retry"
 type Retry struct {
 	*Cluster
 	paths, names []string
+	namespaces int // among those
 }
 
 // A podCount is what any workload says about the number of its pods.
@@ -96,11 +97,13 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 	if err != nil {
 		c.note("could not list namespaces: %v", err)
 	}
+	workloads := len(r.paths)
 	for _, n := range namespaces {
 		if n.DeletionTimestamp != nil && slices.ContainsFunc(n.Status.Conditions, isFailedDeletion) {
 			r.add(ctx, "/api/v1/namespaces/"+n.Name, "Namespace "+n.Name)
 		}
 	}
+	r.namespaces = len(r.paths) - workloads
 	if len(r.paths) == 0 {
 		return nil, fmt.Errorf("found no workload with rejected pods to retry: %w", txn.ErrNoChange)
 	}
@@ -139,10 +142,14 @@ func (r *Retry) checkSpecStays(ctx context.Context, path string) error {
 
 // Preview implements [txn.Action].
 func (r *Retry) Preview(ctx context.Context) ([]string, error) {
-	return []string{
-		"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5),
-		"their controllers then try again at once; no running pod restarts",
-	}, nil
+	lines := []string{"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5)}
+	if len(r.paths) > r.namespaces {
+		lines = append(lines, "the workloads' controllers then try at once to create the missing pods; no running pod restarts")
+	}
+	if r.namespaces > 0 {
+		lines = append(lines, "the deletion of each Terminating namespace, with all that is in it, then goes on without its wait of up to a minute")
+	}
+	return lines, nil
 }
 
 // Do implements [txn.Action].

@@ -28,7 +28,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	s.awaitsSlowMember = recipe.RelievesSlowMember()
 	s.resumeRecovery(p)
 	run := &remediate.Run{
-		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say,
+		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say, Warn: s.Note,
 		State: func(ctx context.Context) (remediate.State, error) { return s.state(ctx, recipe) },
 		Look: func(ctx context.Context, since time.Time, cs []*checks.Check) []checks.Finding {
 			return s.evaluate(ctx, recipe, since, cs)

@@ -168,12 +168,17 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.offerUndo(ctx, record)
 	}
 	if result.Verdict == proof.Fixed {
-		l.success = &success{record.Problem, earlier, ended}
-		if hasOtherRate(earlier, record.Problem) {
-			l.refresh(ctx)
-		}
+		l.succeed(ctx, success{record.Problem, earlier, ended})
 	}
 	return result, nil
+}
+
+// succeed prepares for the next problem. The diagnosis of a proof has a short window and no probe, so it may lack one.
+func (l *Loop) succeed(ctx context.Context, s success) {
+	l.success = &s
+	if l.Interactive || l.View.Source.Probe.On || hasOtherRate(s.before, s.proof) {
+		l.refresh(ctx)
+	}
 }
 
 // hasOtherRate reports whether another problem of a report shows only over a whole window, which a proof does not wait for.

@@ -159,13 +159,23 @@ func (l *Loop) treat(ctx context.Context, p report.Problem) (proof.Result, error
 	case hasPlan(repair):
 		return l.applyRepair(ctx, p, repair)
 	}
-	l.draw(func(s *layout.Screen) { fixview.ByHand(s, "By hand", slices.Concat(preparations(p), repair.Steps)) })
-	if !l.Interactive || l.DryRun || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
+	earlier, x := l.latest, proof.Of(l.latest, p)
+	asks := l.Interactive && !l.DryRun
+	l.draw(func(s *layout.Screen) {
+		fixview.ByHand(s, "By hand", slices.Concat(preparations(p), repair.Steps))
+		if asks && l.triesFunctions(x) {
+			fixview.Trial(s, x, l.View.Source.Probe.Namespace)
+		}
+	})
+	if !asks || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
 		return proof.Result{}, errNoPlan
 	}
-	before := proof.Of(l.latest, p)
-	result := l.prove(ctx, before, l.verificationView(p), l.Wait)
-	l.draw(func(s *layout.Screen) { fixview.Verdict(s, before, result, l.latest, l.Verbose) })
+	ended := l.Console.Now()
+	result := l.prove(ctx, x, l.verificationView(p), l.Wait)
+	l.draw(func(s *layout.Screen) { fixview.Verdict(s, x, result, l.latest, l.Verbose) })
+	if result.Verdict == proof.Fixed {
+		l.succeed(ctx, success{x, earlier, ended})
+	}
 	return result, nil
 }
 

@@ -21,7 +21,7 @@ type Call struct {
 	EditID string
 	// IsUnseen says that the plan's preview could not show what the command does.
 	IsUnseen bool
-	// PrecedesObjectEdit says that the next step edits an object too, and that its verification covers both.
+	// PrecedesObjectEdit says that the next step edits an object too.
 	PrecedesObjectEdit bool
 	Stdout             io.Writer
 	Operator           txn.Operator

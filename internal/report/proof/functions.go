@@ -102,7 +102,7 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 func (x Proof) testFunction(f function.Function, seen Observation) Test {
 	observed := x.observe(f, seen.Report)
 	switch {
-	case stages[f] == nil:
+	case stages[f] == nil, failsNow(f, seen.Report): // a canary tries only a part of it, and only once
 		return observed
 	case len(seen.Canaries) > 0:
 		if tried := x.try(f, seen.Canaries); tried.State != Idle {
@@ -112,6 +112,17 @@ func (x Proof) testFunction(f function.Function, seen Observation) Test {
 		return Test{State: Pending, Text: "the test of " + f.Noun() + " has not finished"}
 	}
 	return observed
+}
+
+// failsNow reports whether a function fails by something that was measured, and not only by errors in a log.
+func failsNow(name function.Function, rep *report.Report) bool {
+	isMeasured := func(sign function.Sign) bool {
+		f := rep.Find(sign.Check, sign.Target)
+		return sign.State == function.Fails && f.Status.Bad() && !f.Logged && !f.HasEnded()
+	}
+	return slices.ContainsFunc(rep.Functions, func(f function.Status) bool {
+		return f.Name == name && f.State == function.Fails && slices.ContainsFunc(f.Evidence, isMeasured)
+	})
 }
 
 // try reads the canaries. A stage that failed for the sake of another function leaves this one untried.

@@ -97,8 +97,8 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Time) bool {
 	basis := rep.BasisOf(p)
 	isPresent := func(r report.Reading) bool {
-		if p.Status == checks.Warning || !r.Logged {
-			return !r.Logged && !r.IsChange
+		if !r.Logged {
+			return !r.IsChange
 		}
 		periods := rep.Find(r.Check, r.Target).Periods
 		return len(periods) == 0 || periods[len(periods)-1].To.After(repaired)

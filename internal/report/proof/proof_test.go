@@ -146,6 +146,8 @@ func TestASecondFaultIsNotFixed(t *testing.T) {
 	before.Findings[0].Logged = true
 	x := before.proof(t)
 	after := at(0).finding("start", checks.OK).problem("rbac", "denied").function(function.Reconcile, function.Fails)
+	expect(t, "only the test pod is created", x, after, NotFixed, "controllers fails", canaryUpTo(canary.Created, canary.Done))
+	after.Findings[1].Logged = true
 	got := expect(t, "no pod is created", x, after, NotFixed, "the test of controllers failed", canaryUpTo(canary.Created, canary.Failed))
 	if !got.IsCauseGone || got.Remaining == nil || got.Remaining.ID != "rbac" {
 		t.Errorf("got %+v, want the second fault", got)
@@ -250,10 +252,10 @@ func TestAWatchRunsOnlyTheChecksOfTheProof(t *testing.T) {
 	}
 }
 
-func TestOnlyAWarningWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
+func TestOnlyAChangeWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
 	for isLogged, want := range map[bool]bool{true: true, false: false} {
 		s := at(0).problem("edited", "file-changed").finding("errors", checks.Warning)
-		s.Findings[1].Logged = isLogged
+		s.Findings[1].Logged, s.Findings[1].Periods = isLogged, []report.Period{{To: repaired.Add(-time.Second)}}
 		p := &s.Problems[0]
 		p.Status, p.Condition = checks.Warning, condition.ConfigChanged
 		p.Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
@@ -263,7 +265,7 @@ func TestOnlyAWarningWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
 	}
 }
 
-func TestACriticalProblemIsALeftoverOnlyIfItsErrorsPrecedeTheRepair(t *testing.T) {
+func TestALoggedProblemIsALeftoverOnlyIfItsErrorsPrecedeTheRepair(t *testing.T) {
 	for lastLogged, want := range map[time.Duration]bool{-time.Second: true, time.Second: false} {
 		s := at(time.Minute).problem("swap", "kubelet-log")
 		s.Findings[0].Logged, s.Findings[0].Periods = true, []report.Period{{To: repaired.Add(lastLogged)}}
