@@ -66,7 +66,7 @@ func TestEventsPrunePlan(t *testing.T) {
 		{"one that goes on by its series", Options{}, with(theEvents, "apiVersion: v1\nkind: Event\nmetadata: {namespace: default, name: x, creationTimestamp: \"2026-01-01T00:00:00Z\"}\nseries: {count: 9, lastObservedTime: \"2026-01-02T03:00:00.000000Z\"}"), []string{}, "0 Events of 1", ""},
 		{"events that may not be listed", Options{}, with(theEvents, "gap: forbidden: may not list events"), nil, "", "may not list events"},
 		{"CORRUPT is raised", Options{}, with(status1, status(1, map[string]string{"errors": `["memberID:1 alarm:CORRUPT "]`})), nil, "", "CORRUPT is raised"},
-		{"an operator forbids it", Options{}, with(halt, "{}"), nil, "", "halts remediation"},
+		{"an operator forbids it", Options{}, with(halt, "{}"), nil, "", "halts repairs"},
 		{"the API server does not answer", Options{}, with(halt, "gap: timeout: no answer"), nil, "", "no answer"},
 		{"outside of the window", Options{Window: "01:00-02:00"}, oldEvents(), nil, "", "the window is 01:00-02:00"},
 		{"younger than may be", Options{OlderThan: Duration(time.Minute)}, oldEvents(), nil, "", "--older-than 1m0s is less than 10m0s"},

@@ -14,17 +14,17 @@ import (
 
 // halt demands that nobody forbids cures.
 func (g *gate) halt() *checks.Check {
-	return guard("cure-halt", "no operator has halted remediation", func(p *checks.Pass) {
+	return guard("cure-halt", "no operator has halted repairs", func(p *checks.Pass) {
 		u, gap := checks.One(p, etcd.UpkeepKeys)
 		h, kubeGap := checks.One(p, cluster.Halted)
 		switch {
 		case u.Halted:
-			p.Warn(etcd.Cluster, "the key %s halts remediation", etcd.HaltKey)
+			p.Warn(etcd.Cluster, "the key %s halts repairs", etcd.HaltKey)
 		case h.On:
-			p.Warn(etcd.Cluster, "the ConfigMap kube-system/%s halts remediation", cluster.HaltName)
+			p.Warn(etcd.Cluster, "the ConfigMap kube-system/%s halts repairs", cluster.HaltName)
 		case (gap != nil || kubeGap != nil) && g.plan.Recipe == edit.SaveSnapshot:
 			cannotTell(p, etcd.Cluster, safety.Unknown{
-				Subject: "whether remediation is halted", Cause: cmp.Or(gap, kubeGap), Cost: safety.Recoverable,
+				Subject: "whether repairs are halted", Cause: cmp.Or(gap, kubeGap), Cost: safety.Recoverable,
 				Worst: "a snapshot changes no data",
 			})
 		case gap != nil:
@@ -34,7 +34,7 @@ func (g *gate) halt() *checks.Check {
 		case kubeGap != nil: // nobody could delete the ConfigMap now, so it must not block a recovery
 			cannotTell(p, etcd.Cluster, safety.Unknown{
 				Subject: "the halt ConfigMap", Cause: kubeGap, Cost: safety.Recoverable,
-				Worst: "without an API server, only the etcd key " + etcd.HaltKey + " halts remediation",
+				Worst: "without an API server, only the etcd key " + etcd.HaltKey + " halts repairs",
 			})
 		default:
 			p.OK(etcd.Cluster, "neither the key %s nor the ConfigMap kube-system/%s exists", etcd.HaltKey, cluster.HaltName)

@@ -271,8 +271,8 @@ func TestGuardsForbid(t *testing.T) {
 		{"the cluster does not speak the new version yet", Options{}, map[string]string{scrape2f: metrics(2, map[string]string{"wide": "3.5"}), scrape2l: metrics(2, map[string]string{"wide": "3.5"})}, "the cluster version is 3.5: an upgrade is in progress"},
 		{"an upgrade is in progress", Options{}, map[string]string{status2: status(2, map[string]string{"version": `"3.6.9"`})}, "an upgrade is in progress"},
 		{"a downgrade is under way", Options{}, map[string]string{status2: status(2, map[string]string{"downgradeInfo": `{"enabled":true,"targetVersion":"3.5.0"}`})}, "a downgrade to 3.5.0 is in progress"},
-		{"an operator forbids it in Kubernetes", Options{}, map[string]string{halt: "{}"}, "the ConfigMap kube-system/ktriage-halt halts remediation"},
-		{"an operator forbids it in etcd", Options{}, map[string]string{upkeep1: `{"header":{"cluster_id":7,"member_id":1},"kvs":[{"key":"L2t0cmlhZ2UvaGFsdA=="}]}`}, "the key /ktriage/halt halts remediation"},
+		{"an operator forbids it in Kubernetes", Options{}, map[string]string{halt: "{}"}, "the ConfigMap kube-system/ktriage-halt halts repairs"},
+		{"an operator forbids it in etcd", Options{}, map[string]string{upkeep1: `{"header":{"cluster_id":7,"member_id":1},"kvs":[{"key":"L2t0cmlhZ2UvaGFsdA=="}]}`}, "the key /ktriage/halt halts repairs"},
 		{"whether an operator forbids it is not known", Options{}, map[string]string{halt: "gap: forbidden: may not get configmaps"}, "may not get configmaps"},
 		{"the API server does not answer", Options{}, map[string]string{halt: "gap: timeout: no answer"}, "no answer"},
 		{"the API server is slow", Options{}, map[string]string{theUID: "elapsed: 4s\n{}"}, "the API server took 4s to read an object"},
@@ -386,7 +386,7 @@ func TestASnapshotIsHadWhenItIsWanted(t *testing.T) {
 		{"a member is down", Options{}, map[string]string{status2: "gap: unreachable: refused"}, "cp-3"},
 		{"a member is behind", Options{}, map[string]string{status2: status(2, map[string]string{"raftIndex": "900", "raftAppliedIndex": "900"})}, "cp-3"},
 		{"the one that is behind, by name", Options{Members: []string{"cp-2"}}, map[string]string{status2: status(2, map[string]string{"raftIndex": "900", "raftAppliedIndex": "900"})}, "its data is stale"},
-		{"an operator forbids it", Options{}, map[string]string{halt: "{}"}, "halts remediation"},
+		{"an operator forbids it", Options{}, map[string]string{halt: "{}"}, "halts repairs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.o.File = "/tmp/x.db"
@@ -681,7 +681,7 @@ func TestOnlyWhatIsDeadIsTouched(t *testing.T) {
 		{"an APIService that is called available", &APIServiceRemove, with(apis, strings.Replace(deadBackends[apis], `"False"`, `"True"`, 1)), nil, ""},
 		{"endpoints that may not be seen", &WebhookOpen, with(eps, "gap: forbidden: may not list endpointslices"), nil, "may not list endpointslices"},
 		{"a cluster that does not say which it is", &WebhookOpen, with(theUID, "gap: timeout: no answer"), nil, "no answer"},
-		{"an operator forbids it", &WebhookOpen, with(halt, "{}"), nil, "halts remediation"},
+		{"an operator forbids it", &WebhookOpen, with(halt, "{}"), nil, "halts repairs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			p, err := make3(t, tt.r, Options{}, tt.change)

@@ -188,12 +188,12 @@ func (g *gate) sameCluster() *checks.Check {
 }
 
 func (g *gate) kubeHalt() *checks.Check {
-	return guard("cure-halt", "no operator has halted remediation", func(p *checks.Pass) {
+	return guard("cure-halt", "no operator has halted repairs", func(p *checks.Pass) {
 		switch h, gap := checks.One(p, cluster.Halted); {
 		case gap != nil:
 			p.Unknown(cluster.Self, gap)
 		case h.On:
-			p.Warn(cluster.Self, "the ConfigMap kube-system/%s halts remediation", cluster.HaltName)
+			p.Warn(cluster.Self, "the ConfigMap kube-system/%s halts repairs", cluster.HaltName)
 		default:
 			p.OK(cluster.Self, "the ConfigMap kube-system/%s does not exist", cluster.HaltName)
 		}

@@ -181,7 +181,7 @@ func TestLeadershipArrives(t *testing.T) {
 		{"it works again", false, map[string]string{at(schedulerMetrics, 1): queue(1, 2, 1)}, "and works"},
 		{"another took it by itself", false, hung(map[string]string{theLeases: held("cp-3_z", "cp-2_b", fresh, 15, "")}), `is held by "cp-3_z"`},
 		{"who stood by is gone", false, noStandby(hung(nil)), "no standby replica is confirmed"},
-		{"an operator forbids it", false, hung(map[string]string{halt: "{}"}), "halts remediation"},
+		{"an operator forbids it", false, hung(map[string]string{halt: "{}"}), "halts repairs"},
 		{"who hangs has it still", true, hung(map[string]string{theLeases: held(holder, "cp-2_b", fresh, 15, "")}), "is still held by " + holder},
 		{"it is held for nobody", true, hung(map[string]string{theLeases: held(Nobody, "cp-2_b", "04:05", 15, "")}), "has no holder yet"},
 		{"it is free", true, hung(map[string]string{theLeases: held("", "cp-2_b", "04:05", 1, "")}), "has no holder yet"},

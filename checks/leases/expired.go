@@ -54,8 +54,8 @@ var Expired = &checks.Check{
 // lost: who was uninstalled does not delete it.
 const abandoned = time.Hour
 
-// remediationLock is the Lease that ktriage holds during a fix. It elects no leader.
-const remediationLock = "kube-system/ktriage"
+// repairLock is the Lease that ktriage holds during a fix. It elects no leader.
+const repairLock = "kube-system/ktriage"
 
 func expired(p *checks.Pass) {
 	h, gap := checks.One(p, leases.Leases)
@@ -65,7 +65,7 @@ func expired(p *checks.Pass) {
 	}
 	homes, _ := checks.One(p, leases.Where) // only adds to what is said
 	for _, l := range h.Leases {
-		if l.ID() == remediationLock && l.Holder != "" && !l.Fresh(h.At) {
+		if l.ID() == repairLock && l.Holder != "" && !l.Fresh(h.At) {
 			p.Info(l.Target(), "a ktriage fix run by %s was interrupted %s ago", l.Holder, ago(l.Age(h.At))).About(subjectOf(l)).
 				Note(checks.NoteReason, "its lock has expired, and ktriage apply PLAN --resume continues it")
 			continue

@@ -19,7 +19,7 @@ type Halt struct {
 // Halted asks the API server whether an operator forbids cures.
 var Halted = &collectors.Fact[Halt]{
 	ID:      "cluster.halt",
-	Doc:     "whether the ConfigMap kube-system/" + HaltName + " blocks remediation, and the API server's read latency",
+	Doc:     "whether the ConfigMap kube-system/" + HaltName + " blocks repairs, and the API server's read latency",
 	Targets: collectors.Single(Self),
 	Ask: func(*collectors.Snapshot, collectors.Target) []collectors.Request {
 		return []collectors.Request{

@@ -38,7 +38,7 @@ type Upkeep struct {
 // UpkeepKeys is what earlier cures left in etcd.
 var UpkeepKeys = &collectors.Fact[Upkeep]{
 	ID:      "etcd.upkeep",
-	Doc:     "when ktriage last defragmented each member, and whether remediation is halted, from the keys under " + UpkeepPrefix,
+	Doc:     "when ktriage last defragmented each member, and whether repairs are halted, from the keys under " + UpkeepPrefix,
 	Needs:   []collectors.Any{Members},
 	Targets: collectors.Single(Cluster),
 	Ask: func(s *collectors.Snapshot, _ collectors.Target) []collectors.Request {

@@ -87,7 +87,7 @@ func (a *app) listRecipes(cmd *cobra.Command, f *fixFlags) error {
 	a.PreferDiagnosis(rep)
 	lacksAccess := a.lacksAccess()
 	if run.SawNothing(rep) {
-		return usererr.Hint(errors.New("no check could be evaluated, so no remediation can be suggested"),
+		return usererr.Hint(errors.New("no check could be evaluated, so no repair can be suggested"),
 			"ktriage doctor shows why")
 	}
 	if lacksAccess {

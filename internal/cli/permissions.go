@@ -109,7 +109,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 	cmd.Flags().StringVar(&to.ConfigMap, "to-configmap", "", "add permissions for report --to-configmap `NAMESPACE/NAME`")
 	cmd.Flags().BoolVar(&to.Events, "events", false, "add permissions for the same flag of ktriage report")
 	cmd.Flags().BoolVar(&to.OpenReports, "openreports", false, "add permissions for the same flag of ktriage report")
-	cmd.Flags().BoolVar(&cures, "cures", false, "add permissions for etcd fixes: a Lease and Events")
+	cmd.Flags().BoolVar(&cures, "cures", false, "add permissions for etcd recipes: a Lease and Events")
 	cmd.Flags().BoolVar(&probe.On, "probe", false, "add permissions for --probe, which can start any pod in its namespace")
 	cmd.Flags().StringVar(&probe.Namespace, "probe-namespace", "default", probeNamespaceUsage)
 	cmd.Flags().BoolVar(&eks, "eks", false, "add permissions for EKS's scheduler and controller manager metrics")

@@ -19,7 +19,7 @@ import (
 func (a *app) plan() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan RECIPE",
-		Short: "Show the steps of a remediation and save them for review",
+		Short: "Show the steps of a recipe and save them for review",
 		Long: `Show each step of a recipe with its reason and its effect on clients. -v adds
 its manual command and its safety checks. The cluster is not changed.
 

@@ -306,7 +306,7 @@ func TestApplyRefuses(t *testing.T) {
 	if _, err := p.client.Put(within(t), "/ktriage/halt", ""); err != nil {
 		t.Fatal(err)
 	}
-	refuses(file, "the key /ktriage/halt halts remediation")
+	refuses(file, "the key /ktriage/halt halts repairs")
 	p.client.Delete(within(t), "/ktriage/halt")
 
 	// Another cluster, at the addresses that the flags give.

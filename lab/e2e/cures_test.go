@@ -35,7 +35,7 @@ func TestCures(t *testing.T) {
 	t.Run("an operator forbids it", func(t *testing.T) {
 		kubectl(t, lab, "-n", "kube-system", "create", "configmap", "ktriage-halt")
 		defer kubectl(t, lab, "-n", "kube-system", "delete", "configmap", "ktriage-halt")
-		if out := run(4, "fix", "etcd-defrag", "--rule", "true", "--yes", "--max-stall", "10s"); !strings.Contains(out, "halts remediation") {
+		if out := run(4, "fix", "etcd-defrag", "--rule", "true", "--yes", "--max-stall", "10s"); !strings.Contains(out, "halts repairs") {
 			t.Errorf("got %s", out)
 		}
 	})

@@ -24,13 +24,13 @@ func (a *API) CheckHalt(ctx context.Context) error {
 	}
 	switch err := a.read(ctx, configMaps+cluster.HaltName+"?", nil); {
 	case err == nil && (a.IsNeeded || a.confirmHalt(ctx)):
-		return usererr.Hint(errors.New(haltSwitch+" halts remediation"), "ask whoever created it; deleting it allows repairs again")
+		return usererr.Hint(errors.New(haltSwitch+" halts repairs"), "ask whoever created it; deleting it allows repairs again")
 	case live.StatusCode(err) == http.StatusNotFound, !a.IsNeeded:
 		return nil
 	case live.IsForbidden(err):
-		return usererr.Hint(fmt.Errorf("cannot tell whether remediation is halted: %w", err), "you need the permission to get "+haltSwitch)
+		return usererr.Hint(fmt.Errorf("cannot tell whether repairs are halted: %w", err), "you need the permission to get "+haltSwitch)
 	default:
-		return fmt.Errorf("cannot tell whether %s halts remediation: %w", haltSwitch, err)
+		return fmt.Errorf("cannot tell whether %s halts repairs: %w", haltSwitch, err)
 	}
 }
 

@@ -375,7 +375,7 @@ func (r Runner) show(preview Shown) error {
 	return r.Show(preview)
 }
 
-// checkHalt lets an operator take a change back while remediation is halted. The restore with which a plan resumes is halted.
+// checkHalt lets an operator take a change back while repairs are halted. The restore with which a plan resumes is halted.
 func (r Runner) checkHalt(ctx context.Context, d Direction) error {
 	if r.Gate == nil || (d == Back && !r.ObeysHold) {
 		return nil

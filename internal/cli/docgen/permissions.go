@@ -27,8 +27,8 @@ func permissionsDoc() []byte {
 		by := slices.Clone(n.By)
 		fmt.Fprintf(&b, "| %s | %s |\n", n.Right, strings.Join(by, ", "))
 	}
-	b.WriteString("\n## To write reports\n\nThese are for the flags of `ktriage report` and for etcd remediation. " +
-		"Roles include them only if `ktriage permissions` gets the\nsame flag (`--cures` for remediation). " +
+	b.WriteString("\n## To write reports\n\nThese are for the flags of `ktriage report` and for etcd recipes. " +
+		"Roles include them only if `ktriage permissions` gets the\nsame flag (`--cures` for recipes). " +
 		"Access is limited to the ConfigMap that the flag names.\n\n| permission | needed by |\n|---|---|\n")
 	w := delivery.Options{Events: true, OpenReports: true, Namespace: "NAMESPACE", Name: "NAME"}
 	for _, n := range w.Needs(true) {

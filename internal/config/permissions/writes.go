@@ -14,10 +14,10 @@ type Writing struct {
 	Events          bool // of ktriage report
 	Reports         []Resource
 	ReportName      string
-	// Cures are those about etcd, which write to Kubernetes the lock of runs only,
+	// Recipes are those about etcd, which write to Kubernetes the lock of runs only,
 	// and who did what.
-	Cures bool
-	Lease string
+	Recipes bool
+	Lease   string
 }
 
 // Probe returns the permissions that --probe needs in a namespace, beyond those that are granted.
@@ -56,7 +56,7 @@ func (w Writing) Needs() []Need {
 		add(by, rights.Right{Verb: "patch", Group: r.Group, Resource: r.Name, Name: w.ReportName})
 		add(by, rights.Right{Verb: "create", Group: r.Group, Resource: r.Name})
 	}
-	if w.Cures {
+	if w.Recipes {
 		by := "ktriage fix, about etcd"
 		// What says that no cure is wanted, and which cluster it is.
 		add(by, rights.Right{Verb: "get", Resource: "configmaps", Namespace: system, Name: "ktriage-halt"})

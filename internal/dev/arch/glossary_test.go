@@ -29,7 +29,7 @@ var glossary = map[string]string{
 	`verdicts?`:                    "finding",
 	`judg(es?|ed|ing)`:             "check, evaluate",
 	`recordings|(a|the) recording`: "capture",
-	`cures?`:                       "fix, remediation",
+	`cures?|remediations?`:         "repair, recipe",
 	`rights`:                       "RBAC permissions",
 }
 

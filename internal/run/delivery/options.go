@@ -97,11 +97,11 @@ func (o *Options) words() string {
 	return out
 }
 
-// Needs returns the write permissions for these destinations and, optionally, for etcd remediation.
-func (o *Options) Needs(remediation bool) []permissions.Need {
+// Needs returns the write permissions for these destinations and, optionally, for etcd recipes.
+func (o *Options) Needs(recipes bool) []permissions.Need {
 	w := permissions.Writing{
 		Namespace: o.Namespace, Name: o.Name, Events: o.Events, ReportName: deliver.ReportName,
-		Cures: remediation, Lease: writer.LeaseName,
+		Recipes: recipes, Lease: writer.LeaseName,
 	}
 	if o.OpenReports {
 		for _, api := range deliver.ReportAPIs {

@@ -61,9 +61,9 @@ func TestTwoClusters(t *testing.T) {
 
 	t.Log("The halt switch stops a plan and a step on a node, even if only the node can read it.")
 	must(t, desk.Run(t.Context(), "kubectl -n kube-system create configmap ktriage-halt"))
-	typed(t, desk, plan+" --yes", 4, "halts remediation")
-	typed(t, desk, restart, 4, "halts remediation")
-	typed(t, desk, restart+" --kubeconfig down.conf", 4, "halts remediation")
+	typed(t, desk, plan+" --yes", 4, "halts repairs")
+	typed(t, desk, restart, 4, "halts repairs")
+	typed(t, desk, restart+" --kubeconfig down.conf", 4, "halts repairs")
 	must(t, desk.Run(t.Context(), "kubectl -n kube-system delete configmap ktriage-halt"))
 
 	t.Log("While one operator works on a node, another one is refused.")
