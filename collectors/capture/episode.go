@@ -98,14 +98,14 @@ func (r *Recorder) copy(archive []byte, tag string) (*Meta, error) {
 }
 
 // Around returns the runs before and after an episode. Either may be nil.
-func (rec *Recording) Around() (before, after *Recording) {
+func (rec *Capture) Around() (before, after *Capture) {
 	if e := rec.Meta.Episode; e != nil {
 		return rec.part(e.Before, beforeTag), rec.part(e.After, afterTag)
 	}
 	return nil, nil
 }
 
-func (rec *Recording) part(m *Meta, tag string) *Recording {
+func (rec *Capture) part(m *Meta, tag string) *Capture {
 	records := map[string][]record{}
 	for _, pages := range rec.records {
 		for _, r := range pages {
@@ -118,5 +118,5 @@ func (rec *Recording) part(m *Meta, tag string) *Recording {
 	if m == nil || len(records) == 0 {
 		return nil
 	}
-	return &Recording{Meta: *m, records: records}
+	return &Capture{Meta: *m, records: records}
 }

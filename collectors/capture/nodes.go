@@ -24,11 +24,11 @@ type Node struct {
 func NodeTag(name string) string { return "node:" + name }
 
 // Of returns the capture of one of Meta.Nodes, or nil if it has none.
-func (rec *Recording) Of(n Node) *Recording { return rec.part(n.Meta, NodeTag(n.Name)) }
+func (rec *Capture) Of(n Node) *Capture { return rec.part(n.Meta, NodeTag(n.Name)) }
 
 // Ahead returns how far the capture's clock was ahead of the API servers', by the Date headers of their replies.
 // It is false if there are none.
-func (rec *Recording) Ahead() (time.Duration, bool) {
+func (rec *Capture) Ahead() (time.Duration, bool) {
 	var all []time.Duration
 	for _, pages := range rec.records {
 		r := pages[0]

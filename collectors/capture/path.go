@@ -10,7 +10,7 @@ import (
 )
 
 // attributeToPath assigns the failures of an access proxy to it. Earlier releases stored them as the cluster's.
-func (rec *Recording) attributeToPath() {
+func (rec *Capture) attributeToPath() {
 	var path access.Path
 	given := rec.records[access.PathRequest.Key()]
 	if len(given) == 0 || given[0].Gap != nil || json.Unmarshal(given[0].body.bytes(), &path) != nil || path.Proxy() == access.NoProxy {

@@ -29,9 +29,9 @@ const (
 	maxHeader  = 1 << 20
 )
 
-// A Recording is a Source made of what another Source once said, failures
+// A Capture is a Source made of what another Source once said, failures
 // included.
-type Recording struct {
+type Capture struct {
 	Meta    Meta
 	records map[string][]record // by request key; of a list, by page
 }
@@ -44,12 +44,12 @@ type record struct {
 // Open reads an archive that a Recorder wrote. It returns an error, and no
 // recording, for anything else, for one that was broken off, and for one that
 // is over the limits.
-func Open(r io.Reader) (*Recording, error) {
+func Open(r io.Reader) (*Capture, error) {
 	gz, err := gzip.NewReader(r)
 	if err != nil {
 		return nil, fmt.Errorf("not a ktriage capture: %w", err)
 	}
-	a := &archive{tar: tar.NewReader(io.LimitReader(gz, maxTotal+1)), out: &Recording{records: map[string][]record{}}, replaced: map[string][]record{}}
+	a := &archive{tar: tar.NewReader(io.LimitReader(gz, maxTotal+1)), out: &Capture{records: map[string][]record{}}, replaced: map[string][]record{}}
 	for {
 		done, err := a.next()
 		switch {
@@ -64,7 +64,7 @@ func Open(r io.Reader) (*Recording, error) {
 
 type archive struct {
 	tar     *tar.Reader
-	out     *Recording
+	out     *Capture
 	read    int64
 	files   int
 	pending *record // whose body may follow
@@ -164,7 +164,7 @@ func subjectOf(q collectors.Request) string {
 }
 
 // Fetch answers from the recording. What was not asked then is a gap now.
-func (rec *Recording) Fetch(ctx context.Context, q collectors.Request) (*collectors.Reply, error) {
+func (rec *Capture) Fetch(ctx context.Context, q collectors.Request) (*collectors.Reply, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ type Record struct {
 }
 
 // All yields what the recording holds, in the order of its requests.
-func (rec *Recording) All() iter.Seq[Record] {
+func (rec *Capture) All() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		for _, key := range slices.Sorted(maps.Keys(rec.records)) {
 			for _, r := range rec.records[key] {

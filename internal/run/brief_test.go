@@ -21,7 +21,7 @@ func TestANodeLeavesSharedWorkToTheWorkstation(t *testing.T) {
 			} else if r.Verb == collectors.Get && strings.Contains(r.URL, "/log?") {
 				logs.Add(1)
 			}
-			return stage.Recording.Fetch(ctx, r)
+			return stage.Capture.Fetch(ctx, r)
 		})
 		const window = 10 * time.Second
 		r := Evaluate(t.Context(), Spec{

@@ -152,7 +152,7 @@ func (env *Env) together(ctx context.Context, pieces []*piece, o evidence.Option
 }
 
 // ofRecording returns nil for no recording.
-func ofRecording(name string, rec *capture.Recording) *Origin {
+func ofRecording(name string, rec *capture.Capture) *Origin {
 	if rec == nil {
 		return nil
 	}

@@ -46,7 +46,7 @@ func isFile(name string) bool {
 // A piece is what one --from names: a recording of ktriage, or loose evidence.
 type piece struct {
 	name  string
-	rec   *capture.Recording // nil if it is loose
+	rec   *capture.Capture // nil if it is loose
 	files []evidence.File
 	close func()
 

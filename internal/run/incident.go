@@ -26,12 +26,12 @@ import (
 // A nodeCapture is another node's view of an origin's incident.
 type nodeCapture struct {
 	capture.Node
-	rec   *capture.Recording // nil if there is a gap
+	rec   *capture.Capture // nil if there is a gap
 	login string             // the destination that ssh reached it at, in a live run
 }
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.
-func nodesIn(rec *capture.Recording) (out []nodeCapture) {
+func nodesIn(rec *capture.Capture) (out []nodeCapture) {
 	for _, n := range rec.Meta.Nodes {
 		c := nodeCapture{Node: n, rec: rec.Of(n)}
 		if c.rec == nil && c.Gap == nil {

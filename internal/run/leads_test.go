@@ -62,7 +62,7 @@ func diagnoseFiles(t *testing.T, files map[string]string) *report.Report {
 			t.Fatal(err)
 		}
 	}
-	env := (&stage{Recording: &capture.Recording{}}).env()
+	env := (&stage{Capture: &capture.Capture{}}).env()
 	env.Stderr = io.Discard
 	o, err := env.openFiles(t.Context(), Options{From: []string{dir}, Timeout: time.Hour})
 	if err != nil {

@@ -28,7 +28,7 @@ import (
 
 // A stage plays a capture of the lab as a live cluster, with logs of its own.
 type stage struct {
-	*capture.Recording
+	*capture.Capture
 	log string // of every pod; forbidden if empty
 
 	mu    sync.Mutex
@@ -46,7 +46,7 @@ func newStage(t testing.TB, name string) *stage {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &stage{Recording: rec}
+	return &stage{Capture: rec}
 }
 
 func (s *stage) Fetch(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
@@ -54,7 +54,7 @@ func (s *stage) Fetch(ctx context.Context, r collectors.Request) (*collectors.Re
 		return nil, collectors.Gapf(collectors.NotAsked, "no logs were requested")
 	}
 	if !strings.Contains(r.URL, "/log?") || !strings.Contains(r.URL, "sinceSeconds") {
-		return s.Recording.Fetch(ctx, r)
+		return s.Capture.Fetch(ctx, r)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -35,7 +35,7 @@ func evaluateEarly(t testing.TB, name string) (Result, bool) {
 		if whileDeferred(ctx, r); ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return s.Recording.Fetch(ctx, r)
+		return s.Capture.Fetch(ctx, r)
 	})
 	r := Evaluate(t.Context(), spec)
 	return r, r.FinishedEarly
@@ -76,7 +76,7 @@ func TestAMissingBindingIsCertainAlthoughItsEffectIsNoState(t *testing.T) {
 
 func evaluateInFull(t testing.TB, name string) Result {
 	s := newStage(t, name)
-	return Evaluate(t.Context(), Spec{Source: s.Recording, Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All()})
+	return Evaluate(t.Context(), Spec{Source: s.Capture, Replay: &s.Meta, Node: s.Meta.Node, Timeout: time.Minute, Checks: suite.All()})
 }
 
 // The first of these clusters has an earlier flood of requests in its counters. The second has a healthy scheduler.

@@ -239,12 +239,12 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 	if gap != nil {
 		return nodeCapture{Node: capture.Node{Name: name, Gap: gap}}
 	}
-	name = cmp.Or(identify(ctx, c.Recording).node, name)
+	name = cmp.Or(identify(ctx, c.Capture).node, name)
 	if _, taken := t.listed[name]; taken && name != host { // its findings and steps would be shown for that node
 		gap = collectors.Gapf(collectors.Malformed, "ssh %s reached a machine that calls itself %s", host, name)
 		return nodeCapture{Node: capture.Node{Name: host, Gap: gap.With("check its host name, its DNS record and its entry in ~/.ssh/config")}}
 	}
-	return nodeCapture{Node: capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, rec: c.Recording, login: login}
+	return nodeCapture{Node: capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, rec: c.Capture, login: login}
 }
 
 // suspects returns the nodes that problems name and that were not tried yet.

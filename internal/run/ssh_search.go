@@ -87,7 +87,7 @@ type reachedNode struct {
 	peers []host.Peer
 }
 
-func inspect(ctx context.Context, rec *capture.Recording) (n reachedNode, known bool) {
+func inspect(ctx context.Context, rec *capture.Capture) (n reachedNode, known bool) {
 	s := collectors.Collect(context.WithoutCancel(ctx), eitherView(rec), time.Time{}, 0, collectors.Options{}, host.Nodes, host.Peers).Snapshot
 	node, gap := host.Nodes.One(s)
 	peers, _ := host.Peers.One(s) // a node without etcd has none

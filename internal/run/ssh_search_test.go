@@ -174,7 +174,7 @@ func TestSSHFindsNodesInAnOutage(t *testing.T) {
 }
 
 // emptyMachine returns the capture of a machine without Kubernetes.
-func emptyMachine(t *testing.T) *capture.Recording {
+func emptyMachine(t *testing.T) *capture.Capture {
 	env, file := testEnv(), filepath.Join(t.TempDir(), "machine.tar.gz")
 	o, err := env.openNode(Options{Timeout: time.Minute}, NodeOptions{Only: true, Root: t.TempDir(), KeepPriority: true})
 	if err != nil {
@@ -188,7 +188,7 @@ func emptyMachine(t *testing.T) *capture.Recording {
 }
 
 func TestSearchGoesFromOneNodeToTheOthers(t *testing.T) {
-	captures := map[string]*capture.Recording{"lb.example.com": emptyMachine(t)}
+	captures := map[string]*capture.Capture{"lb.example.com": emptyMachine(t)}
 	for _, name := range []string{"cp-1", "cp-2", "cp-3"} {
 		captures[name] = openCapture(t, twoDown+name+".tar.gz")
 	}
@@ -239,7 +239,7 @@ func TestSearchGoesFromOneNodeToTheOthers(t *testing.T) {
 				if calls = append(calls, host); captures[host] == nil {
 					return sshnode.Capture{}, collectors.Gapf(collectors.Unreachable, "no")
 				}
-				return sshnode.Capture{Recording: captures[host]}, nil
+				return sshnode.Capture{Capture: captures[host]}, nil
 			},
 		}
 		visits := plan.start(t.Context(), api, nil)

@@ -112,7 +112,7 @@ func TestSuppressingACauseKeepsTheOriginsOfTheNextProblem(t *testing.T) {
 	s := newStage(t, "apiserver-rejects")
 	origins := func(cs []*checks.Check, ss ...report.Suppression) []origin.Origin {
 		env, o := s.env(), s.origin(collectors.Cost{})
-		env.Config.Suppressions, o.Source, o.Meta = ss, s.Recording, &s.Meta
+		env.Config.Suppressions, o.Source, o.Meta = ss, s.Capture, &s.Meta
 		rep, _ := env.Diagnose(t.Context(), o, Job{Checks: cs})
 		for _, p := range rep.Problems {
 			if p.Check == next {

@@ -52,7 +52,7 @@ func lossOf(part string) loss {
 }
 
 // lossesIn returns the losses of one source each, and the wider ones of a verb, a scheme, a host or a node.
-func lossesIn(rec *capture.Recording) (single, wide []loss) {
+func lossesIn(rec *capture.Capture) (single, wide []loss) {
 	isWide := map[string]bool{}
 	for record := range rec.All() {
 		r := record.Request
@@ -77,7 +77,7 @@ func lossesIn(rec *capture.Recording) (single, wide []loss) {
 }
 
 // replayWithout diagnoses a capture, and returns the report as a later run would read it from a file.
-func replayWithout(t *testing.T, rec *capture.Recording, l loss, gap *collectors.Gap) *report.Report {
+func replayWithout(t *testing.T, rec *capture.Capture, l loss, gap *collectors.Gap) *report.Report {
 	t.Helper()
 	o := &Origin{
 		Name: "capture", Meta: &rec.Meta, Node: rec.Meta.Node, Timeout: time.Hour, Cost: func() collectors.Cost { return rec.Meta.Cost },
@@ -110,7 +110,7 @@ func stored(t *testing.T, rep *report.Report) *report.Report {
 }
 
 // firstRun returns the stored report of a scheduled run on a whole capture.
-func firstRun(t *testing.T, rec *capture.Recording) *report.Report {
+func firstRun(t *testing.T, rec *capture.Capture) *report.Report {
 	rep := replayWithout(t, rec, loss{}, nil)
 	deliver.Track(rep, nil)
 	return stored(t, rep)
@@ -157,7 +157,7 @@ func TestALostSourceEndsNoProblem(t *testing.T) {
 		}
 		name, random := strings.TrimSuffix(strings.TrimPrefix(file, dir), ".tar.gz"), rand.New(rand.NewPCG(*lossSeed, random.Uint64()))
 		t.Run(strings.ReplaceAll(name, "/", "-"), func(t *testing.T) {
-			rec := newStage(t, name).Recording
+			rec := newStage(t, name).Capture
 			before := firstRun(t, rec)
 			if len(before.Problems) == 0 {
 				return // another capture takes its place
@@ -185,7 +185,7 @@ func TestKnownLossesEndNoProblem(t *testing.T) {
 		"postmortems/pm2-drain-blocked-by-pdb": "scrape ", "postmortems/pm2-default-profile-missing": "/configz", "chronic/cluster-dns-dropped": "get host:",
 		"chronic/controller-loses-rule": "get log:", "slow/scanner-beside-chronic-trouble": "scrape pod+http", "chronic/cluster-dns-changed": "get dns:",
 	} {
-		rec := newStage(t, name).Recording
+		rec := newStage(t, name).Capture
 		before, after := firstRun(t, rec), replayWithout(t, rec, lossOf(part), lossGaps[0])
 		if got := endings(before, after); got != nil || len(before.Problems) == 0 {
 			t.Errorf("%s with %d problems, without %q: %q", name, len(before.Problems), part, got)
@@ -195,7 +195,7 @@ func TestKnownLossesEndNoProblem(t *testing.T) {
 
 func TestDataThatIsReadAgainEndsAProblem(t *testing.T) {
 	t.Parallel()
-	healthy := newStage(t, "fresh").Recording
+	healthy := newStage(t, "fresh").Capture
 	for _, c := range []struct {
 		name, fault, lost string
 		want              report.IncidentState
@@ -207,7 +207,7 @@ func TestDataThatIsReadAgainEndsAProblem(t *testing.T) {
 		{"two of three slow members cannot be read", "slow-fsync", "etcd-cp-3:2381", report.IncidentUnseen},
 		{"another member cannot be read", "slow-fsync-follower", "etcd-cp-1:2381", report.IncidentEnded},
 	} {
-		before, after := firstRun(t, newStage(t, c.fault).Recording), replayWithout(t, healthy, lossOf(c.lost), lossGaps[0])
+		before, after := firstRun(t, newStage(t, c.fault).Capture), replayWithout(t, healthy, lossOf(c.lost), lossGaps[0])
 		after.StartedAt = before.StartedAt.Add(15 * time.Minute)
 		deliver.Track(after, before)
 		if got := after.Tracking.Incidents[0]; got.State != c.want {
@@ -218,7 +218,7 @@ func TestDataThatIsReadAgainEndsAProblem(t *testing.T) {
 
 func TestReportsWithoutSourcesEndNoUnreadProblem(t *testing.T) {
 	t.Parallel()
-	rec := newStage(t, "hot-object").Recording
+	rec := newStage(t, "hot-object").Capture
 	before := firstRun(t, rec)
 	before.Sources, before.Tracking.Incidents[0].Basis = report.Sources{}, report.Basis{}
 	for i := range before.Findings {
@@ -227,7 +227,7 @@ func TestReportsWithoutSourcesEndNoUnreadProblem(t *testing.T) {
 	if got := endings(before, replayWithout(t, rec, lossOf("scrape kube:"), lossGaps[1])); got != nil {
 		t.Errorf("without metrics: %q", got)
 	}
-	if got := endings(before, replayWithout(t, newStage(t, "fresh").Recording, loss{}, nil)); !slices.Contains(got, "report ends "+string(before.Problems[0].Check)) {
+	if got := endings(before, replayWithout(t, newStage(t, "fresh").Capture, loss{}, nil)); !slices.Contains(got, "report ends "+string(before.Problems[0].Check)) {
 		t.Errorf("on a healthy cluster: %q", got)
 	}
 }

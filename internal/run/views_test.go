@@ -135,7 +135,7 @@ func TestARepeatedViewpointIsAnotherTime(t *testing.T) {
 	}
 }
 
-func openCapture(t *testing.T, file string) *capture.Recording {
+func openCapture(t *testing.T, file string) *capture.Capture {
 	t.Helper()
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -201,7 +201,7 @@ func TestAMachineCannotStandInForAnotherNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	plan := &sshPlan{capture: func(context.Context, string, bool) (sshnode.Capture, *collectors.Gap) {
-		return sshnode.Capture{Recording: rec}, nil
+		return sshnode.Capture{Capture: rec}, nil
 	}}
 	visit := tour{sshPlan: plan, listed: map[string]machineEntry{"cp-1": {}, "w-1": {}}}
 	if n := visit.fetch(t.Context(), "cp-1"); n.Gap != nil {

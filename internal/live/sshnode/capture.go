@@ -14,7 +14,7 @@ const maxCapture = 128 << 20 // compressed; a large cluster's is a few MB
 
 // A Capture is what a node sent.
 type Capture struct {
-	*capture.Recording
+	*capture.Capture
 	// Ahead is the least by which the node's clock is ahead of this machine's, or behind if it is negative.
 	Ahead time.Duration
 }

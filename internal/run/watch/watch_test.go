@@ -30,7 +30,7 @@ import (
 
 // A stage plays captures of the lab as a live cluster: a healthy one, and a fault between two times.
 type stage struct {
-	healthy, fault *capture.Recording
+	healthy, fault *capture.Capture
 	from, to       time.Duration
 	began          time.Time
 	only           *regexp.Regexp // the URLs that the fault changes; nil for all
@@ -43,7 +43,7 @@ type stage struct {
 }
 
 func newStage(t *testing.T, fault string, from, to time.Duration) *stage {
-	open := func(name string) *capture.Recording {
+	open := func(name string) *capture.Capture {
 		b, err := os.ReadFile("../../integration/testdata/recordings/" + name + ".tar.gz")
 		if err != nil {
 			t.Fatal(err)

@@ -31,7 +31,7 @@ type portion struct {
 }
 
 // Show summarizes a capture.
-func Show(s *layout.Screen, file string, rec *capture.Recording) {
+func Show(s *layout.Screen, file string, rec *capture.Capture) {
 	m := rec.Meta
 	if m.Redacted == nil {
 		s.Headline(layout.Warning, "WARNING", "This capture was not searched for tokens, passwords or e-mail addresses")
