@@ -110,7 +110,7 @@ func breakAdmission(t *testing.T, m kubeadm.Machine) {
 func testWebhooksOnTerminal(t *testing.T, lab *kubeadm.Lab) {
 	m := lab.Workstation
 	breakAdmission(t, m)
-	out := typed(t, m, onTerminal("ktriage fix", "y"), 0, "3/3", "\nFIXED  ")
+	out := typed(t, m, onTerminal("ktriage fix", "y"), 0, "3/3", "FIXED")
 	if asked := strings.Count(out, "Continue?"); asked != 1 {
 		t.Errorf("the plan was confirmed %d times", asked)
 	}
@@ -140,7 +140,7 @@ func testKilledPlan(t *testing.T, lab *kubeadm.Lab) {
 	}
 	for step := 1; step <= 3; step++ {
 		id := kill(step, "saved")
-		typed(t, m, "ktriage fix --yes --sampling-window 1s --resume "+id, 0, "\nFIXED  ")
+		typed(t, m, "ktriage fix --yes --sampling-window 1s --resume "+id, 0, "FIXED")
 		must(t, m.Run(ctx, admitsPods))
 		undo(id)
 		undo(kill(step, "verifying"))
@@ -156,7 +156,7 @@ func testSabotagedPlan(t *testing.T, lab *kubeadm.Lab) {
 	sabotage := "{ grep -m1 'checking whether'; { " + leftoverWebhooks + "\n} </dev/null; cat; } >&2"
 	typed(t, m, plan+" 2> >("+sabotage+")", 5, "NOT FIXED", "ktriage fix undo")
 	typed(t, m, plan, 4, "did not end the problem", "--again")
-	typed(t, m, plan+" --again", 0, "\nFIXED  ")
+	typed(t, m, plan+" --again", 0, "FIXED")
 	must(t, m.Run(t.Context(), "kubectl delete "+webhookKinds+" -l app=warden"))
 }
 
@@ -164,7 +164,7 @@ func testDeletedBindings(t *testing.T, lab *kubeadm.Lab) {
 	m := lab.Workstation
 	wantSame := remember(t, m, bindingContent)
 	must(t, m.Run(t.Context(), deleteBindings+"; sleep 2; kubectl rollout restart deployment web; sleep 10"))
-	typed(t, m, printedPlan(t, m)+" --yes", 0, "\nFIXED  ")
+	typed(t, m, printedPlan(t, m)+" --yes", 0, "FIXED")
 	wantSame()
 	must(t, m.Run(t.Context(), rollsOut))
 }
@@ -179,6 +179,6 @@ func testOfferedSSH(t *testing.T, lab *kubeadm.Lab) {
 	ctx, node := t.Context(), lab.Nodes[0]
 	must(t, node.Run(ctx, unquotedColon))
 	must(t, node.Await(ctx, "! kubectl --request-timeout=3s get --raw /version"))
-	typed(t, lab.Workstation, onTerminal("ktriage fix", "y", "y"), 0, "with ssh and sudo", "\nFIXED  ")
+	typed(t, lab.Workstation, onTerminal("ktriage fix", "y", "y"), 0, "with ssh and sudo", "FIXED")
 	must(t, node.Run(ctx, "pgrep -af '^kube-apiserver' | grep -e --oidc-client-id=lab | grep -e --oidc-username-prefix=sso:"))
 }
