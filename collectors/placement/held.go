@@ -46,6 +46,26 @@ func (w World) HeldNodes() map[string]Hold {
 	return held
 }
 
+// AbandonedNodes returns the nodes that a program has cordoned for a reboot or an upgrade, and that it will not reopen
+// because it is gone. It leaves out a node from which a pod is being evicted.
+func (w World) AbandonedNodes() map[string]bool {
+	abandoned, held := map[string]bool{}, w.HeldNodes()
+	for _, node := range w.SeenNodes {
+		hasCordoned := func(c kube.Closer) bool {
+			return c.Purpose.EndsByItself() && c.Pod != "" && c.Pod == kube.CordonEntry(node).Manager && c.Marks(node)
+		}
+		if _, isHeld := held[node.Name]; !isHeld && slices.ContainsFunc(kube.Closers, hasCordoned) {
+			abandoned[node.Name] = true
+		}
+	}
+	for spec, pod := range w.placed() {
+		if spec.DeletionTimestamp != nil {
+			delete(abandoned, pod.Node)
+		}
+	}
+	return abandoned
+}
+
 // podsOf reports whether a program may be running, and returns the nodes that its pods name.
 func (w World) podsOf(c kube.Closer) (mayRun bool, worksOn map[string]bool) {
 	_, isUnread := w.Unread[fit.Pods]

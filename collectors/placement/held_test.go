@@ -63,3 +63,37 @@ func TestANodeIsHeldWhileItsCloserIsAtWork(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeIsAbandonedOnlyIfItsCloserIsGone(t *testing.T) {
+	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)
+	for name, tt := range map[string]struct {
+		manager, pod           string
+		isEvicted, hasSomePods bool
+		want                   bool
+	}{
+		"kured is gone":               {manager: "kured", pod: "web", want: true},
+		"kured runs":                  {manager: "kured", pod: "kured-x7k2p"},
+		"a pod is being evicted":      {manager: "kured", pod: "web", isEvicted: true},
+		"not all pods were read":      {manager: "kured", pod: "web", hasSomePods: true},
+		"a person has cordoned it":    {manager: "kubectl", pod: "web"},
+		"draino has found it damaged": {manager: "draino", pod: "web"},
+	} {
+		node := &corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}
+		node.Name = "a"
+		node.Annotations = map[string]string{"weave.works/kured-reboot-in-progress": "now"}
+		node.ManagedFields = []metav1.ManagedFieldsEntry{{
+			Manager: tt.manager, Time: &metav1.Time{Time: now.Add(-time.Hour)}, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:unschedulable":{}}}`),
+		}}
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: tt.pod}, Spec: corev1.PodSpec{NodeName: "a"}}
+		if tt.isEvicted {
+			pod.DeletionTimestamp = &metav1.Time{Time: now}
+		}
+		w := World{At: now}
+		w.add(node)
+		w.add(pod)
+		w.SeenNodes, w.SomePods = w.Nodes, tt.hasSomePods
+		if got := w.AbandonedNodes()["a"]; got != tt.want {
+			t.Errorf("%s: got %t, want %t", name, got, tt.want)
+		}
+	}
+}

@@ -39,10 +39,12 @@ type nodeEditor struct {
 	isCluster bool
 	// held are the nodes that a program has closed, and is still working on.
 	held map[string]placement.Hold
+	// abandoned are the nodes that a program has cordoned and left behind, so that no maintenance is under way.
+	abandoned map[string]bool
 }
 
 func (g *grouper) nodeEditor() nodeEditor {
-	editor := nodeEditor{isCluster: g.in.IsCluster, held: g.held}
+	editor := nodeEditor{isCluster: g.in.IsCluster, held: g.held, abandoned: g.abandoned}
 	if g.in.World != nil {
 		editor.nodes = g.in.World.SeenNodes
 	}
@@ -76,7 +78,11 @@ func (e nodeEditor) uncordon(summary string, names ...string) Change {
 		c = decide(summary, each("kubectl uncordon", names))
 		c.Cost.Undo = "use kubectl cordon"
 	}
-	return c.unless(underMaintenance).givingUp("the cordon, which keeps new pods off the node")
+	mayBeInMaintenance := func(name string) bool { return !e.abandoned[name] }
+	if !e.isCluster || slices.ContainsFunc(names, mayBeInMaintenance) {
+		c = c.unless(underMaintenance)
+	}
+	return c.givingUp("the cordon, which keeps new pods off the node")
 }
 
 // uncordonEach is for nodes whose names are unknown. Nor is it known then whether a program holds one, which ktriage fix checks.

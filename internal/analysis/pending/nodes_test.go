@@ -240,3 +240,13 @@ func TestANodeThatIsDownForItsRebootIsNotUncordoned(t *testing.T) {
 		t.Errorf("got %+v", changes)
 	}
 }
+
+func TestAnUncordonAsksAboutMaintenanceUnlessEveryNodeIsAbandoned(t *testing.T) {
+	editor := nodeEditor{isCluster: true, abandoned: map[string]bool{"a": true}}
+	if c := editor.uncordon("uncordon it", "a"); c.Unless != "" {
+		t.Errorf("an abandoned node: got the condition %q", c.Unless)
+	}
+	if c := editor.uncordon("uncordon them", "a", "b"); c.Unless != underMaintenance {
+		t.Errorf("with another node: got the condition %q", c.Unless)
+	}
+}

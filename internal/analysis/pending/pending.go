@@ -343,6 +343,7 @@ type grouper struct {
 	homes     func() map[template][]string // see runsOn
 	workloads func() map[Workload]siblings
 	held      map[string]placement.Hold
+	abandoned map[string]bool
 	logged    *Blocker // by an autoscaler, about no pod in particular
 }
 
@@ -357,6 +358,7 @@ func newGrouper(in Input) *grouper {
 			}
 		}
 		g.model, g.held = fit.New(c), in.World.HeldNodes()
+		g.abandoned = in.World.AbandonedNodes()
 		g.near = map[replica][]fit.Group{}
 		g.homes, g.workloads = sync.OnceValue(g.findHomes), sync.OnceValue(g.findWorkloads)
 		g.pods = map[string]*corev1.Pod{}
