@@ -54,10 +54,12 @@ func shorten(p *checks.Pass, e *leases.Elected, l leases.Lease) checks.Remedy {
 		}
 	}
 	r := checks.Remedy{
-		Title:  "shorten the Lease to " + ago(duration) + ", so that a replica acquires it",
-		Unless: "the holder still runs elsewhere, and is meant to renew it so rarely",
-		Risk:   checks.Disruptive, Effect: effect.Unrelated,
+		Title: "shorten the Lease to " + ago(duration) + ", so that a replica acquires it",
+		Risk:  checks.Disruptive, Effect: effect.Unrelated,
 		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the present holder's claim on the Lease"},
+	}
+	if _, isReplaced := restarted(p, l); !isReplaced {
+		r.Unless = "the holder still runs elsewhere, and is meant to renew it so rarely"
 	}
 	if command.Usable(l.Namespace) && command.Usable(l.Name) {
 		change := edit.Change{Op: edit.Set, Name: "spec.leaseDurationSeconds", Value: fmt.Sprint(int(duration.Seconds()))}
