@@ -13,6 +13,16 @@ const (
 	Forbidden    When = "forbidden"
 	DiskSound    When = "disk-sound"
 	NodeGone     When = "node-gone"
+	// ServersHaveRoom is the condition of a remedy that lets a client send more requests.
+	ServersHaveRoom When = "servers-have-room"
+	// StoppableJob is the condition for stopping a systemd service. ktriage fix unit checks it before it stops one.
+	StoppableJob When = "stoppable-job"
+
+	// These are the conditions of a revert that loses nothing and weakens no protection.
+	// They hold if the change has stopped its component or a function of the cluster.
+	SettingByMistake  When = "setting-by-mistake"
+	ChangeByMistake   When = "change-by-mistake"
+	DeletionByMistake When = "deletion-by-mistake"
 )
 
 var clauses = map[When]string{
@@ -23,10 +33,22 @@ var clauses = map[When]string{
 	Forbidden:    "requests get 403",
 	NodeGone:     "its node is gone for good or will never join",
 	DiskSound:    "there were no disk or file system errors since the node booted",
+
+	ServersHaveRoom: "the API server and etcd can take more requests",
+	StoppableJob:    "a timer starts it and the cluster does not depend on it",
+
+	SettingByMistake:  "the setting was changed on purpose",
+	ChangeByMistake:   "the change was made on purpose",
+	DeletionByMistake: "the object was deleted on purpose",
+}
+
+// AsksIntent reports whether the condition is that a change was a mistake.
+func (w When) AsksIntent() bool {
+	return w == SettingByMistake || w == ChangeByMistake || w == DeletionByMistake
 }
 
 // Valid reports whether w is one of the conditions.
 func (w When) Valid() bool { return clauses[w] != "" }
 
-// Clause returns the condition as it follows "if".
+// Clause returns the condition as it follows "if". If the condition asks for intent, its clause follows "unless".
 func (w When) Clause() string { return clauses[w] }

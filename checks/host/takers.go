@@ -201,9 +201,7 @@ func (t Taker) Remedy(node string) checks.Remedy {
 		r.Title, r.Command = "stop {unit}; before it runs again, give it another disk or an I/O limit", "systemctl stop {unit}"
 		r.Equivalent = t.edit(edit.Change{Op: edit.Stop})
 		r.Cost = effect.Cost{GivesUp: "this service's work until it is started again", Undo: "start the service again"}
-		if t.user.Starter != host.ByTimer {
-			r.If = "a timer has started it"
-		}
+		r.When, r.Unless = effect.StoppableJob, ""
 	}
 	return r
 }

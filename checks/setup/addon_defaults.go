@@ -257,6 +257,7 @@ func (a *addon) references(w graph.Workload) {
 			}, restart(w.Ref, "restart "+w.Ref.String()+", so that its pods get tokens of the new ServiceAccount")}
 		}
 		d.Words = [][]string{{strings.ToLower(kind), name, "not found"}}
+		d.isNeverMeant = !w.Idle
 		if d.dangling = !w.Idle; d.dangling && w.Serving {
 			d.effect = "the running pods still work, but new ones cannot start"
 		}
@@ -317,6 +318,7 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		d := a.differs(r, "selector", "has the selector %q, which matches no DNS pod", labels.Set(svc.Spec.Selector)).
 			withValues(labels.Set(good).String(), labels.Set(svc.Spec.Selector).String())
 		d.Source, d.reason = w.Ref.String(), fmt.Sprintf("the pods of %s have %s", w.Ref, d.Old)
+		d.isNeverMeant = true
 		d.repair = d.edited("set the Service's selector to "+d.Old, change(edit.Set, "spec.selector", good))
 	}
 	ports, good := w.Ports()
@@ -329,6 +331,7 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 		if slices.ContainsFunc(svc.Spec.Ports, func(p corev1.ServicePort) bool { return p.Name == "dns" }) {
 			op, path = edit.Set, "spec.ports[name=dns]"
 		}
+		d.isNeverMeant = true
 		d.repair = d.edited("add port 53/UDP to the Service", change(op, path, map[string]any{"name": "dns", "port": 53, "protocol": "UDP", "targetPort": good}))
 	}
 	var wrong []string
@@ -342,6 +345,7 @@ func (a *addon) routes(svc *corev1.Service, all []graph.Workload) {
 	if changes != nil {
 		d := a.differs(r, "targetPort", "has targetPort %s, which no container of %s has", wrong[0], w.Ref).withValues(fmt.Sprint(good), wrong[0])
 		d.Source, d.reason = w.Ref.String(), "the containers serve DNS on "+d.Old
+		d.isNeverMeant = true
 		d.repair = d.edited("set the Service's targetPort to "+d.Old, changes...)
 	}
 }

@@ -98,6 +98,7 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 	case !exists:
 		d = f.differs(want.name, "lacks the plugin %q, which kubeadm's default has", good).withValues(good, "")
 		d.Needed = !want.minor && want.name != "forward" && !strings.Contains(f.text, " "+want.name+" ") && !strings.Contains(f.text, "import ")
+		d.isNeverMeant = d.Needed
 		d.fix = fileFix{change: edit.Change{Op: edit.AddPlugin, Name: good + want.block}, title: fmt.Sprintf("add the plugin %q", good)}
 		if i := slices.IndexFunc(c.Plugins, func(p addonfile.Directive) bool { return intendedPlugin(c.Plugins, p.Name, all) == want.name }); i >= 0 {
 			d.fix = respell(c.Plugins[i].Name, want.name)

@@ -69,7 +69,7 @@ func (b breakage) run(t *testing.T, healthy string, c *checks.Check) (s model.Su
 			}
 		}
 	}
-	if s, _ = model.SuspectOf(got[0]); !strings.Contains(r.Command, b.repair) || r.Unless == "" || s.Needed != b.needed {
+	if s, _ = model.SuspectOf(got[0]); !strings.Contains(r.Command, b.repair) || (r.Unless == "" && !r.When.AsksIntent()) || s.Needed != b.needed {
 		t.Errorf("%s: got needed %v and the repair %s\nwant %v and a decision with %s", b.summary, s.Needed, r.Command, b.needed, b.repair)
 	}
 	return s

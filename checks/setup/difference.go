@@ -44,6 +44,8 @@ type difference struct {
 	isUnresolved bool
 	// dangling is set if a reference that is in use does not resolve. That is a fault, while any other difference is advice.
 	dangling bool
+	// isNeverMeant is set if it serves no purpose while its function is in use. A scale to 0, for example, may stop an add-on on purpose.
+	isNeverMeant bool
 	// isDefaultRBAC is set for a role or a binding of the default RBAC policy.
 	isDefaultRBAC bool
 	// hold is why ktriage fix rbac-defaults would leave such an object alone.
@@ -96,21 +98,35 @@ func (d difference) report(p *checks.Pass) {
 	v := p.Judge(t, status, "%s", collectors.Quotation(cmp.Or(d.headline, d.text))).
 		SaidOf(condition.Ref{Kind: condition.RefKind(d.ref.Kind), Namespace: d.ref.Namespace, Name: d.ref.Name, Program: d.program}).
 		WithEffect("%s", d.effect).Note(checks.NoteReason, "%s", d.reason).Note(checks.NoteTime, "%s", when)
+	for i, r := range d.repair {
+		d.repair[i] = d.withQuestion(r)
+	}
 	if recorded == nil {
 		d.repair = d.withRecordedRepairs(v, history)
 	}
 	if d.doubt != nil {
 		v.Attach(d.doubt)
 	}
-	for i, r := range d.repair {
-		if d.object == nil && r.Unless == onPurpose {
-			d.repair[i].Unless = "the " + d.ref.Kind + " was deleted on purpose"
-		}
-	}
 	if d.isDefaultRBAC {
 		v.Flag(identity.OfDefaultRBAC)
 	}
 	d.Mark(v).On(d.program, "").OnlyRemedy(slices.Concat(d.sharedRepair, d.repair)...)
+}
+
+// withQuestion fits the question whether the change was deliberate to the difference.
+// The diagnosis may answer it if the difference is never meant, and the repair loses nothing.
+func (d difference) withQuestion(r checks.Remedy) checks.Remedy {
+	isDecidable := d.isNeverMeant && r.Cost.GivesUp == ""
+	switch {
+	case r.Unless == "":
+	case isDecidable && d.object == nil:
+		r.When, r.Unless = effect.DeletionByMistake, ""
+	case isDecidable:
+		r.When, r.Unless = effect.ChangeByMistake, ""
+	case d.object == nil:
+		r.Unless = "the " + d.ref.Kind + " was deleted on purpose"
+	}
+	return r
 }
 
 // withRecordedRepairs adds to the difference's own repairs those from the record, which knows the cluster's own settings.
@@ -124,6 +140,9 @@ func (d difference) withRecordedRepairs(v *checks.Verdict, h healthy.History) []
 		if !revert.Edit.Revert.IsUnsafe() && !isOfThisSetting {
 			r := fromRecord(v, revert, d.ref)
 			r.Cost.Confined = d.Needed
+			if d.object == nil { // otherwise it may take back another change
+				r = d.withQuestion(r)
+			}
 			recorded = append(recorded, r)
 		}
 	}

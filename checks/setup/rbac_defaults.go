@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -59,6 +61,7 @@ func rbacDefaults(p *checks.Pass) {
 		}
 		if d := compareRBAC(want, have, policy); d.text != "" {
 			d.dangling = d.Needed && withoutRole(g, want, policy)
+			d.isNeverMeant = d.Needed && d.object == nil && d.hold == "" && !mayBeWithdrawn(want, policy)
 			differences = append(differences, d)
 		}
 	}
@@ -130,6 +133,17 @@ func useOf(want defaults.Default) use {
 		return use{}
 	}
 	return u
+}
+
+// deleters are the roles of the controllers that delete objects in bulk.
+var deleters = []string{defaults.ControllerPrefix + "generic-garbage-collector", defaults.ControllerPrefix + "namespace-controller"}
+
+// mayBeWithdrawn reports whether there is a reason to delete a default that a function needs: to halt a mass deletion,
+// or to take a permission from a group of users.
+func mayBeWithdrawn(want defaults.Default, policy []defaults.Default) bool {
+	isGroup := func(s objects.Ref) bool { return s.Kind == rbacv1.GroupKind }
+	grantsToGroup := func(b defaults.Default) bool { return b.Role == want.Role && slices.ContainsFunc(b.Subjects, isGroup) }
+	return slices.Contains(deleters, want.Role.Name) || slices.ContainsFunc(policy, grantsToGroup)
 }
 
 // withoutRole reports whether a ServiceAccount in use has lost a default: its binding leads to no role, or it has no binding at all.

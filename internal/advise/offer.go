@@ -72,7 +72,8 @@ func (r Run) offerUndo(f checks.Finding, o offer) offer {
 	if !isCompared || len(o.own) > 0 {
 		return o
 	}
-	return only([]checks.Remedy{repair.Undo(entity.Read(r.snapshots()...), d)})
+	undo := repair.Undo(entity.Read(r.snapshots()...), d)
+	return only([]checks.Remedy{repair.WithDecidableIntent(undo, d)})
 }
 
 // snapshots returns all views of the run, its own first.

@@ -43,8 +43,7 @@ func (Run) offerReconnect(f checks.Finding, o offer) offer {
 	}
 	_, node := diagnose.Locate(f)
 	return only([]checks.Remedy{{
-		Title:  "restart kube-apiserver, so that it connects at once",
-		Unless: "you can wait about two minutes for its next attempt",
+		Title:  "restart kube-apiserver, so that it connects at once instead of in about two minutes",
 		Action: &edit.File{Kind: edit.RestartComponent, Name: string(condition.APIServer)}, On: node, Risk: checks.Disruptive,
 	}})
 }

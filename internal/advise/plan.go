@@ -75,7 +75,8 @@ func Plan(run Run, problem diagnose.Problem) Result {
 
 	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
 	own, refusals := p.stepsOfCheck(p.subject)
-	r := newRanking(p.withWebhookRelief(p.cover(own)), refusals.Rejected)
+	own = p.withIntentDecided(p.cover(own))
+	r := newRanking(p.withWebhookRelief(own), refusals.Rejected)
 	p.proposeSurvivor(r)
 	p.proposeConfigEdit(r)
 	p.proposeObjectRevert(r)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -23,7 +24,7 @@ func (p faultyPod) doubleRate() checks.Remedy {
 	}
 	r := p.edit(fmt.Sprintf("raise the client rate limit to %d QPS", 2*qps),
 		setFlag("kube-api-qps", strconv.Itoa(2*qps)), setFlag("kube-api-burst", strconv.Itoa(2*max(burst, qps))))
-	r.If = "the API server and etcd can take more requests"
+	r.When = effect.ServersHaveRoom
 	return r
 }
 

@@ -33,7 +33,7 @@ func TestRepairsOfRequests(t *testing.T) {
 		if r.Action != nil {
 			got = strings.Join(r.Action.Args(), " ")
 		}
-		if !strings.HasSuffix(got, tt.want) || (got == "") != (tt.want == "") || (got != "" && r.If == "") {
+		if !strings.HasSuffix(got, tt.want) || (got == "") != (tt.want == "") || (got != "" && (r.If == "" && r.When == "")) {
 			t.Errorf("%s %s: got %q if %q, want %q with a precondition", tt.component, tt.flags, got, r.If, tt.want)
 		}
 	}

@@ -28,7 +28,7 @@ func (x Situation) Fit(proposals []advice.Proposal) ([]advice.Step, Refusals) {
 		e.Alone = true
 		e.Stopped = x.LoneMember.IsStopped
 	}
-	f := fitting{Situation: x, evidence: e, conditions: decided(x.Snapshot, x.Finding, e)}
+	f := fitting{Situation: x, evidence: e, conditions: decided(x.Snapshot, x.Findings, x.Finding, e)}
 	for _, p := range proposals {
 		f.add(p)
 	}

@@ -30,8 +30,43 @@ func callTimedOut(f checks.Finding) (timedOut, known bool) {
 	return false, rejected || hasOtherError || slices.Contains(promptFailures, cmp.Or(f.Observation.Blames, f.Observation.Kind))
 }
 
+var (
+	// slowRequests are the conditions under which further requests would make all others wait longer.
+	slowRequests = []condition.Kind{condition.APISlow, condition.StorageSlow}
+	// measuresOfRoom must each have been measured as healthy.
+	measuresOfRoom = []condition.Kind{condition.APISlow, condition.StorageSlow, condition.SeatsExhausted}
+	// signsOfStrain may concern only one priority level, member or node, so they leave the question open.
+	signsOfStrain = []condition.Kind{
+		condition.RequestsQueued, condition.APFRejecting, condition.APITimeouts, condition.CPUHigh, condition.CPUStarved,
+		condition.MemoryHigh, condition.MemoryLow, condition.EtcdSlow, condition.WALFsyncSlow, condition.BackendCommitSlow,
+		condition.DBNearQuota, condition.NoSpaceAlarm,
+	}
+)
+
+// serversHaveRoom reports whether the API server and etcd can take more requests, if the findings of a run show that.
+func serversHaveRoom(findings []checks.Finding) (hasRoom, known bool) {
+	measured := map[condition.Kind]bool{}
+	isInDoubt := false
+	for _, f := range findings {
+		kind := f.Observation.Kind
+		switch {
+		case f.Status.Bad() && !f.Observation.Over() && slices.Contains(slowRequests, kind):
+			return false, true
+		case f.Status.Bad() && slices.Contains(signsOfStrain, kind):
+			isInDoubt = true
+		case !slices.Contains(measuresOfRoom, kind), f.Status == checks.OutOfScope:
+		case f.Status != checks.OK:
+			isInDoubt = true
+		case !f.Observation.Logged: // a quiet log measures nothing
+			measured[kind] = true
+		}
+	}
+	hasRoom = !isInDoubt && len(measured) == len(measuresOfRoom)
+	return hasRoom, hasRoom
+}
+
 // decided returns the conditions of remedies that the run can decide for a root finding, with their values.
-func decided(s *collectors.Snapshot, root checks.Finding, e recovery.RunEvidence) map[effect.When]bool {
+func decided(s *collectors.Snapshot, findings []checks.Finding, root checks.Finding, e recovery.RunEvidence) map[effect.When]bool {
 	out := map[effect.When]bool{}
 	switch {
 	case e.Members == 1 && e.Voters == 1:
@@ -43,6 +78,9 @@ func decided(s *collectors.Snapshot, root checks.Finding, e recovery.RunEvidence
 	}
 	if timedOut, known := callTimedOut(root); known {
 		out[effect.TimedOut] = timedOut
+	}
+	if hasRoom, known := serversHaveRoom(findings); known {
+		out[effect.ServersHaveRoom] = hasRoom
 	}
 	has := func(code string, k condition.Kind) bool {
 		return root.Observation.Kind == k || root.Marked(code) || slices.Contains(root.Values(condition.Code), code)

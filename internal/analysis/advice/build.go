@@ -21,7 +21,11 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		What: at.Title(r.Title), Role: r.Role.Or(r.Risk), Risk: r.Risk, Recipe: RecipeOf(r),
 		Then: r.Then, Cost: r.Cost,
 	}
-	for _, p := range []Precondition{{r.When.Clause(), false}, {at.Title(r.If), false}, {at.Title(r.Unless), true}} {
+	for _, p := range []Precondition{
+		{Clause: r.When.Clause(), Unless: r.When.AsksIntent(), When: r.When},
+		{Clause: at.Title(r.If)},
+		{Clause: at.Title(r.Unless), Unless: true},
+	} {
 		if p.Clause != "" {
 			s.Needs = append(s.Needs, p)
 		}

@@ -38,6 +38,9 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 	if file.Kind == edit.CNI {
 		s.Cost.Undo = effect.Journal
 	}
+	if file.Kind == edit.Unit { // its preview refuses any other service
+		s = s.Given(func(w effect.When) bool { return w == effect.StoppableJob })
+	}
 	s.Equivalent = file
 	s.Place = place
 	s.Line.Text = line.Text

@@ -65,3 +65,18 @@ func TestShellCommandsBecomeEdits(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyAGuardedStopChecksItsOwnCondition(t *testing.T) {
+	r := checks.Remedy{
+		Title: "stop it", Command: "systemctl stop backup.service", Risk: checks.Disruptive, On: "cp-1", When: effect.StoppableJob,
+		Equivalent: &edit.File{Kind: edit.Unit, Name: "backup.service", Changes: []edit.Change{{Op: edit.Stop}}},
+	}
+	for distribution, wantsCondition := range map[cluster.Distribution]bool{cluster.Kubeadm: false, "k3s": true} {
+		at := command.Place{Kind: cluster.Identity{Distribution: distribution}}
+		step, _ := Build(at, r)
+		step = step.Guarded(at, r)
+		if step.Conditional() != wantsCondition || (step.Equivalent == nil) != wantsCondition {
+			t.Errorf("%s: got %q with the command %q", distribution, step.Title(), step.Line.Text)
+		}
+	}
+}

@@ -77,6 +77,20 @@ type Place struct {
 type Precondition struct {
 	Clause string
 	Unless bool
+	// When is set if ktriage may be able to decide it.
+	When effect.When
+}
+
+// Given returns the step without the preconditions that are known to hold.
+func (s Step) Given(holds func(effect.When) bool) Step {
+	var open []Precondition
+	for _, p := range s.Needs {
+		if !holds(p.When) {
+			open = append(open, p)
+		}
+	}
+	s.Needs = open
+	return s
 }
 
 // IsSameAs reports whether two steps do the same on the same nodes.

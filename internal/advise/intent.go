@@ -1,0 +1,49 @@
+package advise
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+)
+
+// withIntentDecided removes the question whether a change was made on purpose, if the diagnosis shows that it cannot stay.
+// steps are the subject's own. The revert of any other change keeps its question.
+func (p planner) withIntentDecided(steps []advice.Step) []advice.Step {
+	if !p.subject.IsConfirmed || !cannotStay(p.subject.Finding, p.problem.Findings(), p.problem.Status()) {
+		return steps
+	}
+	var decided []advice.Step
+	for _, s := range steps {
+		decided = append(decided, s.Given(effect.When.AsksIntent))
+	}
+	return decided
+}
+
+// cannotStay reports whether a change has stopped its own program, or has caused an outage by taking away what a function needs.
+// effects and status are those of the problem that it has caused.
+func cannotStay(change checks.Finding, effects []checks.Finding, status checks.Status) bool {
+	if change.Change == nil {
+		return false
+	}
+	compared, _ := checks.Attachment[drift.Drift](change)
+	if status == checks.Critical && (change.Change.Needed || compared.Broken != "") {
+		return true
+	}
+	programs, node := diagnose.Locate(change)
+	return node != "" && slices.ContainsFunc(effects, func(f checks.Finding) bool {
+		stopped, at := diagnose.Locate(f)
+		return isStop(f) && at == node && slices.Equal(stopped, programs)
+	})
+}
+
+// isStop reports whether a finding shows that a program does not run.
+func isStop(f checks.Finding) bool {
+	kind := f.Observation.Kind
+	isDown := kind == condition.ProcessDown || kind == condition.KubeletDown || kind == condition.RuntimeDown
+	return f.Status.Bad() && !f.Observation.Over() && (isDown || f.Has(condition.Fatal))
+}
