@@ -114,9 +114,17 @@ func (d filling) isBetterThanMoreQuota(deletion checks.Remedy) bool {
 	case *edit.HelmHistory:
 		return true
 	case *edit.Pruning:
-		return edit.IsReportResource(action.Resource) && d.alarm && d.endsAlarmSooner(action.Namespace)
+		return isOfKnownScanner(action.Resource) && d.alarm && d.endsAlarmSooner(action.Namespace)
 	}
 	return d.holdsEvents() && !d.alarm
+}
+
+// scannerGroups are the API groups whose reports are known to be written again. Any other resource may only be named like one.
+var scannerGroups = []string{"wgpolicyk8s.io", "openreports.io", "kyverno.io", "reports.kyverno.io", "aquasecurity.github.io"}
+
+func isOfKnownScanner(resource string) bool {
+	_, group, _ := strings.Cut(resource, ".")
+	return edit.IsReportResource(resource) && slices.Contains(scannerGroups, group)
 }
 
 // Rough durations of the ways out of an alarm. They only decide which is offered first.

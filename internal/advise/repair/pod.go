@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
@@ -23,6 +24,7 @@ type pod struct {
 	component, node string
 	name            string // in its manifest, so without the node
 	image           string
+	command         string // the first word, if a manifest was read
 	flags           map[string]string
 	mounts          []string
 	memory, cpu     string // limits
@@ -44,6 +46,9 @@ func podsOf(l *entity.List) (out []pod) {
 		}
 		if m := i.Manifest; m != nil { // it is newer than a mirror pod, which a failed API server cannot update
 			p.node, p.image, p.flags, p.mounts, p.memory = i.Host.Name, cmp.Or(m.Image, p.image), cmdline.Values(m.Args), m.MountPaths, m.MemoryLimit
+			if len(m.Args) > 0 && !strings.HasPrefix(m.Args[0], "-") {
+				p.command = m.Args[0]
+			}
 			p.encryption = i.Host.UnusedEncryption
 			p.cpu, p.broken, p.healthy = cmp.Or(m.CPULimit, p.cpu), m.Broken, p.healthy && len(i.Host.Of(m.Role)) > 0
 		}

@@ -2,6 +2,7 @@ package repair
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -50,6 +51,9 @@ func (p faultyPod) withOtherRejected(r checks.Remedy) checks.Remedy {
 	if gates = slices.DeleteFunc(gates, isGateSettled); len(gates) > 0 {
 		for _, name := range gates {
 			file.Changes = append(file.Changes, edit.Change{Op: edit.RemoveGate, Name: name})
+			if _, isKnown := lifecycle.LookupGate(build.Program, name); !isKnown {
+				r.If = addClause(r.If, " and ", name+" is not the mistyped name of a feature gate that you need")
+			}
 		}
 		instructions = append(instructions, "remove "+checks.List(gates, len(gates))+" from --"+gatesFlag)
 	}
@@ -63,7 +67,7 @@ func (p faultyPod) withOtherRejected(r checks.Remedy) checks.Remedy {
 // rejected returns the flags and feature gates of the pod with which a build certainly does not start.
 func (p pod) rejected(build lifecycle.Build) (flags, gates []string) {
 	for _, name := range p.flagNames() {
-		if longFlag().MatchString(name) && build.RejectsFlag(name) {
+		if !p.mayBeWrapped() && longFlag().MatchString(name) && build.RejectsFlag(name) {
 			flags = append(flags, name)
 		}
 	}
@@ -83,6 +87,18 @@ func (p pod) rejected(build lifecycle.Build) (flags, gates []string) {
 		}
 	}
 	return flags, gates
+}
+
+// wrapperFlags are those of go-runner, which upstream's images have for writing a log file.
+var wrapperFlags = []string{"also-stdout", "log-file", "redirect-stderr"}
+
+// mayBeWrapped reports whether another program starts the component, so that some of the flags may be that one's.
+// A pod that was only listed shows its flags, but not its command.
+func (p pod) mayBeWrapped() bool {
+	if p.command != "" {
+		return path.Base(p.command) != p.component
+	}
+	return slices.ContainsFunc(p.flagNames(), func(name string) bool { return slices.Contains(wrapperFlags, name) })
 }
 
 // takesOutFlag reports whether an edit removes or renames a flag.

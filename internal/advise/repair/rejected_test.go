@@ -31,6 +31,7 @@ func TestOneEditRemovesAllThatTheReleaseRejects(t *testing.T) {
 		{"a newer gate that may be backported", "v1.30.99", first + "BtreeWatchCache=true", ""},
 		{"the gate of another component", "v1.34.3", first + "wardle:BanFlunder=true,AllBeta=true", ""},
 		{"a flag", "v1.34.3", first + "AllBeta=true --pod-eviction-timeout=1m -v=2 --profiling=false", "pod-eviction-timeout"},
+		{"the flags of a wrapper", "v1.34.3", first + "AllBeta=true --log-file=/a --also-stdout=false", ""},
 		{"a vendor's build", "v1.34.3-eks-1", first + "VendorGate=true", ""},
 		{"a release outside the table", "v1.24.3", first + "ExpandCSIVolumes=true", ""},
 	} {
@@ -90,5 +91,14 @@ func TestARevertRemovesAllRejectedGates(t *testing.T) {
 	other.image = "kube-controller-manager:v1.24.3"
 	if r := p.undoAll(x, []pod{other}); len(r.Action.(*edit.File).Changes) != 1 {
 		t.Errorf("beside a node of another version: got %+v, want one change", r.Action)
+	}
+}
+
+func TestTheRemovalOfAGateThatNoReleaseHasIsConditional(t *testing.T) {
+	for gate, isConditional := range map[string]bool{"AppArmour": true, "AppArmor": false} {
+		p := controllerManager("v1.34.3", "--feature-gates=TTLAfterFinished=true,"+gate+"=true")
+		if r := p.withOtherRejected(p.dropGate("TTLAfterFinished")); strings.Contains(r.If, gate) != isConditional {
+			t.Errorf("%s: got the condition %q", gate, r.If)
+		}
 	}
 }

@@ -252,7 +252,27 @@ func apiName(stored string, served []string) string {
 			return name
 		}
 	}
+	for group, resources := range builtInGroups {
+		if slices.Contains(resources, stored) {
+			return stored + "." + group
+		}
+	}
 	return stored
+}
+
+// builtInGroups are for a run without the API server's list of resources, as on a node.
+var builtInGroups = map[string][]string{
+	"apps":                      {"controllerrevisions", "daemonsets", "deployments", "replicasets", "statefulsets"},
+	"autoscaling":               {"horizontalpodautoscalers"},
+	"batch":                     {"cronjobs", "jobs"},
+	"certificates.k8s.io":       {"certificatesigningrequests"},
+	"coordination.k8s.io":       {"leases"},
+	"discovery.k8s.io":          {"endpointslices"},
+	"networking.k8s.io":         {"ingresses", "networkpolicies"},
+	"policy":                    {"poddisruptionbudgets"},
+	"rbac.authorization.k8s.io": {"clusterrolebindings", "clusterroles", "rolebindings", "roles"},
+	"resource.k8s.io":           {"resourceclaims", "resourceslices"},
+	"storage.k8s.io":            {"volumeattachments"},
 }
 
 // weighByAPI divides the largest resource by a list of its metadata. If the API server's estimates

@@ -144,7 +144,9 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 			return proof.Result{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
 		}
 		l.printError(err)
-		wait = 0
+		if !record.HasOnlyTidyingLeft() {
+			wait = 0
+		}
 	}
 	if now := l.Cluster(); record.IsFor(now) { // a step may have corrected the kubeconfig's server
 		l.diagnosedCluster = now
@@ -154,7 +156,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	}
 	earlier, ended := l.latest, l.Console.Now()
 	result := l.prove(ctx, record.Problem, view, wait)
-	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied {
+	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
 	}

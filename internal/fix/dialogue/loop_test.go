@@ -432,3 +432,12 @@ func TestDryRunWritesItsPlanAsJSON(t *testing.T) {
 	}
 	c.wantApplied(t)
 }
+
+func TestARefusedCompactionAfterTheAlarmLeavesTheResultToTheProof(t *testing.T) {
+	for first, want := range map[string]proof.Verdict{"etcd-nospace": proof.Fixed, "object a/1 --delete": proof.CannotTell} {
+		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(first), then("etcd-compact")}, cure: first})
+		c.refused = "etcd-compact"
+		s := c.session(t, false)
+		s.expect(want, false, "a guard has failed", "--resume")(s.Problem(t.Context(), c.planID()))
+	}
+}

@@ -174,6 +174,24 @@ func (r *Record) HasStarted() bool {
 	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.State != Pending })
 }
 
+// HasOnlyTidyingLeft reports whether etcd's alarm is cleared, and the steps that are left would only reclaim more space.
+func (r *Record) HasOnlyTidyingLeft() bool {
+	hasClearedAlarm := false
+	for _, step := range r.Steps {
+		var id edit.RecipeID
+		if recipe, isRecipe := step.Fix.Action.(*edit.Recipe); isRecipe {
+			id = recipe.ID
+		}
+		switch {
+		case step.State == Done:
+			hasClearedAlarm = hasClearedAlarm || id == edit.EndNoSpace
+		case step.State != Pending, id != edit.Compact && id != edit.Defragment:
+			return false
+		}
+	}
+	return hasClearedAlarm
+}
+
 // CanUndo reports whether the plan has edits that an undo would take back.
 func (r *Record) CanUndo() bool { return slices.ContainsFunc(r.Steps, Step.needsUndo) }
 
