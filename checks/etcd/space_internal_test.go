@@ -57,11 +57,11 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 		return with(d, change)
 	}
 	const deleteEvents = "ktriage fix etcd-nospace --delete-events"
-	const pruneReports = "ktriage fix prune scanreports.example.com -n ci"
+	const pruneReports = "ktriage fix prune scanreports.kyverno.io -n ci"
 	reports := func(count, size int64, owners ...string) filling {
 		var families []load.Holding
 		for _, owner := range owners {
-			f := named("scanreports.example.com", "ci", "scan-", count, size)
+			f := named("scanreports.kyverno.io", "ci", "scan-", count, size)
 			if owner != "" {
 				f.Origin = sample.Origin{Namespace: "ci", OwnerKind: "Pod", Owner: owner}
 			}
@@ -141,10 +141,13 @@ func TestTheRemedyFitsWhatHoldsTheSpace(t *testing.T) {
 				` | jq -r '.items[].metadata | "\(.namespace) \(.name)"'`,
 			shrink,
 		}},
-		"a scanner's reports": {with(db(840, named("scanreports.example.com", "ci", "", 9000, 820)), func(d *filling) {
+		"a scanner's reports": {with(db(840, named("scanreports.kyverno.io", "ci", "", 9000, 820)), func(d *filling) {
 			d.Families[0].Origin = sample.Origin{Namespace: "ci", OwnerKind: "Pod", Owner: "web"}
-		}), "scanreports", []string{raise, "ktriage fix prune scanreports.example.com -n ci", shrink}},
+		}), "scanreports", []string{raise, "ktriage fix prune scanreports.kyverno.io -n ci", shrink}},
 		"an alarm over a scanner's reports": {reports(9000, 870, "web"), "scanreports", []string{pruneReports, "ktriage fix etcd-nospace", raise, disarm}},
+		"objects that are only named like reports": {with(reports(9000, 870, "web"), func(d *filling) {
+			d.Resources[0].Resource = "expensereports.example.com"
+		}), "expensereports", []string{raise, disarm, "ktriage fix prune expensereports.example.com -n ci", "ktriage fix etcd-nospace"}},
 		"reports that take longer to delete than the restarts": {reports(200000, 870, "web"), "scanreports",
 			[]string{raise, disarm, pruneReports, "ktriage fix etcd-nospace"}},
 		"reports of which too few have an owner": {with(reports(9000, 2000, "", "web"), func(d *filling) {
