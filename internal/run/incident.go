@@ -27,7 +27,7 @@ import (
 type nodeCapture struct {
 	capture.Node
 	rec   *capture.Capture // nil if there is a gap
-	login string             // the destination that ssh reached it at, in a live run
+	login string           // the destination that ssh reached it at, in a live run
 }
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.

@@ -28,7 +28,7 @@ const retryAnnotation = "ktriage.dev/retry"
 type Retry struct {
 	*Cluster
 	paths, names []string
-	namespaces int // among those
+	namespaces   int // among those
 }
 
 // A podCount is what any workload says about the number of its pods.

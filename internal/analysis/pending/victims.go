@@ -40,7 +40,9 @@ const (
 
 // Victims lists the workloads of all groups, in the order of the groups.
 func (t Table) Victims() Victims {
-	isNeeded := func(u Unseen) bool { return u.What == pendingPods || u.What == lackingWorkloads || u.What == refusalEvents }
+	isNeeded := func(u Unseen) bool {
+		return u.What == pendingPods || u.What == lackingWorkloads || u.What == refusalEvents
+	}
 	all := Victims{IsComplete: t.grouper != nil && t.NotListed == 0 && !slices.ContainsFunc(t.Unseen, isNeeded)}
 	byName := func(a, b Workload) int { return strings.Compare(a.String(), b.String()) }
 	for _, g := range t.Groups {
