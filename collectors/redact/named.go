@@ -260,6 +260,11 @@ func bind(s string, from, to int) (binding, int) {
 		if _, end, quoted := valueAt(s, at, true); quoted && byteAt(s, end+quote) != ':' { // not the next key
 			return argument, at
 		}
+	case c == ',' && quote > 0 && byteAt(s, from-quote-1) == '(': // a pair of Python, or the arguments of a call
+		at = skipBlanks(s, at+1)
+		if _, end, quoted := valueAt(s, at, true); quoted && byteAt(s, end+quote) == ')' {
+			return assigned, at
+		}
 	case quote > 0:
 		if isFlag && at > i+quote && quoteLength(s, at) > 0 { // Go's %q of a slice
 			return argument, at

@@ -139,3 +139,9 @@ func TestJSONStaysValidAfterASecretsName(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSecondOfAPairIsTheValueOfTheFirst(t *testing.T) {
+	checkQuotes(t, `bad parameters [('user', 'ops'), ('password', '«Lantern Fake»')]
+setenv("API_TOKEN", "«FakeValue123»") failed
+expected the keys ("password", "username", "host")`)
+}
