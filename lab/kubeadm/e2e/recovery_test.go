@@ -20,6 +20,7 @@ func testRecovery(t *testing.T, lab *kubeadm.Lab) {
 	must(t, lab.Nodes[1].Await(t.Context(), localEtcdctl+"etcdctl endpoint health"))
 	t.Run("doctor suggests it", func(t *testing.T) {
 		const exitCritical = 2
+		must(t, lab.Nodes[0].Await(t.Context(), etcdCrashedOnWAL))
 		firstStep := regexp.MustCompile(`\nFix +(1\. )?(.|\n {10,}[^\d ])*\(as\s+root\s+on\s+cp-1\).*\n( {10,}[^\d ].*\n)* +ktriage fix etcd-member-replace --cluster-id=\w+\n`)
 		if !firstStep.MatchString(ktriage(t, lab.Nodes[0], exitCritical, "doctor", "-v")) {
 			t.Error("the report does not lead to the recipe")
@@ -36,6 +37,9 @@ const breakWAL = `for wal in /var/lib/etcd/member/wal/*.wal; do
 		printf wwww | dd of=$wal bs=1 seek=8 conv=notrunc status=none
 	done
 	crictl stop --timeout=0 $(crictl ps -q --name '^(etcd|kube-apiserver)$')`
+
+// etcdCrashedOnWAL holds once the kubelet has started etcd again. Until then, the last exit is the kill by breakWAL.
+const etcdCrashedOnWAL = `cat /var/log/pods/kube-system_etcd-*/etcd/*.log | grep '"level":"fatal"' >/dev/null`
 
 func ktriage(t *testing.T, m kubeadm.Machine, want int, args ...string) string {
 	t.Helper()
