@@ -32,3 +32,13 @@ works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/api --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      # A customised node with add-ons has no room for 250m either.
+      percent=$(kubectl describe nodes | awk '$1 == "cpu" { print substr($3, 2) + 0 }' | sort -n | head -1)
+      if [ $percent -le 87 ]; then
+        kubectl -n team set resources deployment/api --requests=cpu=250m
+      else
+        kubectl -n team rollout undo deployment/api
+      fi

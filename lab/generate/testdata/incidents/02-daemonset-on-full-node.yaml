@@ -53,3 +53,8 @@ works:
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status daemonset/log-agent --timeout=5s
       ! kubectl get namespace team || kubectl -n team rollout status deployment/billing --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      pod=$(kubectl -n team get pods -l app=billing --field-selector spec.nodeName=cp-2 -o name | head -1)
+      kubectl -n team delete $pod --wait=false

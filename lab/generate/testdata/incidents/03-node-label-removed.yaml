@@ -35,3 +35,7 @@ works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/search --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      kubectl label node cp-1 disktype=ssd

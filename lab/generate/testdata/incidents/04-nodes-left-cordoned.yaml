@@ -14,3 +14,11 @@ run:
       else
         kubectl taint nodes --all example.com/maintenance=true:NoSchedule
       fi
+undo:
+  - node: workstation
+    script: |
+      if [ $EXTENT = one ]; then
+        kubectl uncordon $(kubectl get nodes -o name)
+      else
+        kubectl taint nodes --all example.com/maintenance-
+      fi

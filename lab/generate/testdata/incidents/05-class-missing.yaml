@@ -39,3 +39,13 @@ works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/db --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      kubectl create -f - <<END
+      apiVersion: storage.k8s.io/v1
+      kind: StorageClass
+      metadata: {name: standard}
+      provisioner: rancher.io/local-path
+      volumeBindingMode: WaitForFirstConsumer
+      END

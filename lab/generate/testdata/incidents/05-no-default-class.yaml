@@ -39,3 +39,9 @@ works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/db --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      kubectl annotate storageclass local-path --overwrite storageclass.kubernetes.io/is-default-class=true
+      # The controller would give the claim this class only at its next resync.
+      kubectl -n team patch persistentvolumeclaim data -p '{"spec": {"storageClassName": "local-path"}}'

@@ -36,3 +36,7 @@ works:
     script: |
       claims=$(kubectl -n shop get persistentvolumeclaims -o jsonpath='{.items[*].status.phase}')
       [[ $claims != *Pending* ]]
+undo:
+  - node: workstation
+    script: |
+      kubectl -n local-path-storage scale deployment local-path-provisioner --replicas=1

@@ -33,3 +33,7 @@ works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/ingress --timeout=5s
+undo:
+  - node: workstation
+    script: |
+      kubectl -n team patch deployment ingress -p '{"spec": {"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}}}'

@@ -22,3 +22,9 @@ works:
   - node: all
     script: |
       grep -q -e --config= /etc/kubernetes/manifests/kube-scheduler.yaml
+undo:
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      sed -i 's|/v1beta3$|/v1|' /etc/kubernetes/sched.yaml
+      restart kube-scheduler

@@ -25,3 +25,9 @@ works:
     script: |
       grep -q -e --config= /etc/kubernetes/manifests/kube-scheduler.yaml
       grep -q bin-packing /etc/kubernetes/sched.yaml
+undo:
+  - node: all
+    script: |
+      echo '  - schedulerName: default-scheduler' >>/etc/kubernetes/sched.yaml
+      # A scheduler that gets SIGTERM releases its Lease.
+      crictl ps -q --name '^kube-scheduler$' | xargs -r crictl stop --timeout 5

@@ -46,3 +46,10 @@ run:
   - node: all
     script: |
       mv /root/kube-scheduler.yaml /etc/kubernetes/manifests/
+undo:
+  - node: workstation
+    script: |
+      kubectl -n team create configmap batch-scheduler --dry-run=client -o json --from-literal=config.yaml='
+        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: batch}],
+        leaderElection: {resourceName: batch-scheduler}}' | kubectl replace -f -
+      kubectl -n team delete pods -l app=batch-scheduler --wait=false

@@ -27,3 +27,10 @@ run:
       ip address add 10.244.77.1/24 dev cni0
       kubectl -n kube-system delete pods -l k8s-app=kube-dns --wait=false
       sleep 45
+undo:
+  - node: cp-1
+    script: |
+      # The plugin gives the bridge the right address when it sets up the next pod.
+      ip address delete 10.244.77.1/24 dev cni0
+      kubectl -n kube-system delete pods -l k8s-app=kube-dns --field-selector status.phase=Pending --wait=false
+      kubectl -n shop delete pods -l app=cart --field-selector status.phase=Pending --wait=false

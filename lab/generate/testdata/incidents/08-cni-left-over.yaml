@@ -10,3 +10,10 @@ run:
   - node: all
     script: |
       echo '{"cniVersion": "0.3.1", "name": "cilium", "plugins": [{"type": "cilium-cni"}]}' > /etc/cni/net.d/05-cilium.conflist
+undo:
+  - node: all
+    script: |
+      mv /etc/cni/net.d/05-cilium.conflist /root/
+  - node: workstation
+    script: |
+      kubectl -n shop delete pods -l app=cart --field-selector status.phase=Pending --wait=false

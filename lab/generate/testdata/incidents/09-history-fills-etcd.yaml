@@ -31,3 +31,13 @@ kept:
   - node: all
     script: |
       grep -q quota-backend-bytes /etc/kubernetes/manifests/etcd.yaml
+undo:
+  - node: cp-1
+    script: |
+      pki=/etc/kubernetes/pki/etcd
+      etcd=$(crictl ps -q --name '^etcd$')
+      etcdctl() { crictl --timeout 60s exec $etcd etcdctl --command-timeout 60s --cacert $pki/ca.crt --cert $pki/healthcheck-client.crt --key $pki/healthcheck-client.key "$@"; }
+      etcdctl compact --physical "$(etcdctl endpoint status -w json | jq '.[0].Status.header.revision')"
+      # etcdctl takes one member at a time. cp-1 is first, because only its compaction is known to be complete.
+      etcdctl defrag --endpoints "$(etcdctl member list -w json | jq -r '.members | sort_by(.name) | map(.clientURLs[0]) | join(",")')"
+      etcdctl alarm disarm

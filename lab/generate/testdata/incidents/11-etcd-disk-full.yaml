@@ -30,3 +30,12 @@ handOver:
     - node: cp-1
       script: |
         rm -r /var/lib/etcd/export
+undo:
+  - node: cp-1
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      rm -r /var/lib/etcd/export
+      restart 'etcd|kube-apiserver|kube-controller-manager'
+      until kubectl --server https://$HOSTNAME:6443 --request-timeout=2s get --raw /readyz; do sleep 0.5; done
+      systemctl restart kubelet
+      restart kube-scheduler

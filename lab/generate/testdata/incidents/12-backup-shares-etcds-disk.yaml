@@ -21,3 +21,7 @@ works:
   - node: workstation
     script: |
       for i in 1 2 3 4 5; do timeout 1.5 kubectl annotate --overwrite namespace default probe=$RANDOM; done
+undo:
+  - node: cp-1
+    script: |
+      systemctl stop nightly-backup

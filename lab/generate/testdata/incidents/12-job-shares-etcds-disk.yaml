@@ -53,3 +53,9 @@ works:
   - node: workstation
     script: |
       for i in 1 2 3 4 5; do timeout 1.5 kubectl annotate --overwrite namespace default probe=$RANDOM; done
+undo:
+  - node: workstation
+    script: |
+      kubectl -n reports patch job export -p '{"spec": {"suspend": true}}'
+      # The Job controller would need several slow writes to get this far.
+      kubectl -n reports delete pods -l job-name=export --wait=false

@@ -25,3 +25,8 @@ handOver:
     - node: all
       script: |
         iptables -F CABLE || true
+undo:
+  - node: all
+    script: |
+      # This stands for a new cable. Only one node has the chain.
+      iptables -F CABLE || true

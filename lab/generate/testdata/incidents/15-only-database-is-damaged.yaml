@@ -28,3 +28,26 @@ run:
 handOver:
   cause: [[etcd], [corrupt]]
   action: [[etcd-restore /srv/cluster/nightly/etcd-01.db]]
+undo:
+  - node: cp-1
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      # A restore would lose the writes of a member that works.
+      if curl -fs -m 1 http://127.0.0.1:2381/readyz; then exit; fi
+      image=$(awk '$1 == "image:" && $2 ~ /etcd/ { print $2 }' /etc/kubernetes/manifests/etcd.yaml)
+      ctr -n k8s.io run --rm --net-host \
+        --mount type=bind,src=/srv/cluster/nightly,dst=/nightly,options=rbind:ro \
+        --mount type=bind,src=/var/lib/etcd,dst=/var/lib/etcd,options=rbind:rw \
+        "$(crictl inspecti -o go-template --template '{{.status.id}}' $image)" restore \
+        etcdutl snapshot restore /nightly/etcd-01.db --data-dir /var/lib/etcd/restored --bump-revision 1000000000 --mark-compacted \
+        --name cp-1 --initial-cluster cp-1=https://10.88.0.11:2380 --initial-advertise-peer-urls https://10.88.0.11:2380
+      chown -R --reference=/var/lib/etcd /var/lib/etcd/restored
+      systemctl stop kubelet
+      restart 'etcd|kube-apiserver|kube-controller-manager'
+      mv /var/lib/etcd/member /var/lib/etcd-damaged
+      mv /var/lib/etcd/restored/member /var/lib/etcd/
+      rmdir /var/lib/etcd/restored
+      systemctl start kubelet
+      until kubectl --server https://$HOSTNAME:6443 --request-timeout=2s get --raw /readyz; do sleep 0.5; done
+      systemctl restart kubelet
+      restart kube-scheduler

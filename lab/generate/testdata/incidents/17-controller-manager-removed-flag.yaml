@@ -11,3 +11,9 @@ run:
   - node: all
     script: |
       sed -i 's/^\( *\)- kube-controller-manager$/&\n\1- --pod-eviction-timeout=30s/' /etc/kubernetes/manifests/kube-controller-manager.yaml
+undo:
+  - node: all
+    script: |
+      cp -p /etc/kubernetes/manifests/kube-controller-manager.yaml /etc/kubernetes/.edited
+      sed -i /--pod-eviction-timeout=/d /etc/kubernetes/.edited
+      mv /etc/kubernetes/.edited /etc/kubernetes/manifests/kube-controller-manager.yaml

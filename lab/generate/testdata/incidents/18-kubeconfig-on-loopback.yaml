@@ -12,3 +12,9 @@ run:
     script: |
       sed -i 's|server: .*|server: https://127.0.0.1:6443|' /etc/kubernetes/controller-manager.conf
       crictl ps -q --name '^(kube-controller-manager)$' | xargs -r crictl --timeout 30s stop --timeout 1
+undo:
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      sed -i "s|server: .*|server: https://$(hostname -i):6443|" /etc/kubernetes/controller-manager.conf
+      restart kube-controller-manager

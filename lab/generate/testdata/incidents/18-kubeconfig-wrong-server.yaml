@@ -11,3 +11,9 @@ run:
     script: |
       sed -i 's/^\( *server: .*\):6443$/\1:8443/' /etc/kubernetes/controller-manager.conf
       crictl stop $(crictl ps -q --name '^kube-controller-manager$')
+undo:
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      sed -i 's/^\( *server: .*\):8443$/\1:6443/' /etc/kubernetes/controller-manager.conf
+      restart kube-controller-manager

@@ -11,3 +11,11 @@ run:
     script: |
       kubectl delete clusterrolebinding system:kube-scheduler
       [ $EXTENT = one ] || kubectl delete clusterrolebinding system:controller:replicaset-controller
+undo:
+  - node: workstation
+    script: |
+      kubectl create clusterrolebinding system:kube-scheduler --clusterrole=system:kube-scheduler --user=system:kube-scheduler
+      [ $EXTENT = several ] || exit 0
+      name=system:controller:replicaset-controller
+      kubectl create clusterrolebinding $name --clusterrole=$name --serviceaccount=kube-system:replicaset-controller
+      kubectl -n shop annotate replicasets -l app=cart --overwrite retry=now

@@ -22,3 +22,11 @@ works:
   - node: workstation
     script: |
       for i in $(seq 14); do timeout 5 kubectl annotate --overwrite namespace default probe=$RANDOM; sleep 2; done
+undo:
+  - node: cp-1
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      systemctl stop export-logs
+      for name in kube-controller-manager kube-scheduler; do
+        [ -n "$(crictl ps -q --name "^$name\$")" ] || restart $name
+      done

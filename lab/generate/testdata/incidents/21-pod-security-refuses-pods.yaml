@@ -43,3 +43,9 @@ protections:
     check:
       - node: workstation
         script: kubectl get namespace team --show-labels | grep -q enforce=restricted
+undo:
+  - node: workstation
+    script: |
+      kubectl -n team patch $(kubectl -n team get deployments -o name) -p '{"spec": {"template": {"spec": {
+        "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
+        "containers": [{"name": "app", "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}}}]}}}}'

@@ -30,3 +30,8 @@ run:
       kubectl delete namespace metrics-adapter --wait=false
       sleep 35
 mayRemove: ['(custom|external)\.metrics\.k8s\.io']
+undo:
+  - node: workstation
+    script: |
+      kubectl delete apiservices v1beta1.{custom,external}.metrics.k8s.io --ignore-not-found
+      kubectl annotate namespace metrics-adapter --overwrite retry=now || true # it may be gone already

@@ -37,3 +37,9 @@ works:
   - node: workstation
     script: |
       test -z "$(kubectl get namespace staging --ignore-not-found)"
+undo:
+  - node: workstation
+    script: |
+      # Both versions have the same schema.
+      kubectl patch crd backups.db.example.com --type=merge -p '{"spec": {"conversion": {"strategy": "None", "webhook": null}}}'
+      kubectl annotate namespace staging --overwrite retry=now || true # it may be gone already

@@ -38,3 +38,8 @@ works:
 handOver:
   cause: [[backup.example.com/cleanup]]
   action: [[remove], [backup.example.com/cleanup]]
+undo:
+  - node: workstation
+    script: |
+      kubectl -n staging patch $(kubectl -n staging get schedules.backup.example.com -o name) --type=merge -p '{"metadata": {"finalizers": null}}'
+      kubectl annotate namespace staging --overwrite retry=now || true # it may be gone already

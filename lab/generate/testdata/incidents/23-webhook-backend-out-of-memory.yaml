@@ -16,3 +16,9 @@ run:
       sleep 5
       k delete $old --cascade=foreground
       sleep 30
+undo:
+  - node: workstation
+    script: |
+      kubectl -n kueue-system set resources deployment kueue-controller-manager --requests=memory=512Mi --limits=memory=512Mi
+      until kubectl -n shop run test --image=registry.k8s.io/pause:3.10.1 --dry-run=server; do sleep 0.5; done
+      kubectl -n shop annotate replicasets -l app=cart --overwrite retry=now

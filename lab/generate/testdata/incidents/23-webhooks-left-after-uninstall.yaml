@@ -14,3 +14,12 @@ run:
       kubectl -n kueue-system wait pods --all --for=delete --timeout=90s
       sleep 10
 mayRemove: [kueue]
+undo:
+  - node: workstation
+    script: |
+      kubectl delete mutatingwebhookconfiguration/kueue-mutating-webhook-configuration \
+        validatingwebhookconfiguration/kueue-validating-webhook-configuration
+      kubectl delete apiservices -l app.kubernetes.io/name=kueue
+      until kubectl -n shop run test --image=registry.k8s.io/pause:3.10.1 --dry-run=server; do sleep 0.5; done
+      kubectl -n shop annotate replicasets -l app=cart --overwrite retry=now
+      kubectl annotate namespace kueue-system --overwrite retry=now || true # it may be gone already

@@ -35,3 +35,14 @@ handOver:
   run:
     - node: all
       script: iptables -D OUTPUT -p tcp -d 10.88.0.1 --dport 8443 -j DROP
+undo:
+  - node: all
+    script: |
+      # The connection is then refused at once, and the webhook fails open.
+      iptables -D OUTPUT -p tcp -d 10.88.0.1 --dport 8443 -j DROP
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      for name in kube-controller-manager kube-scheduler; do
+        [ -n "$(crictl ps -q --name "^$name\$")" ] || restart $name
+      done

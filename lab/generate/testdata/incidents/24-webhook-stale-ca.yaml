@@ -27,3 +27,15 @@ run:
       k patch deployment kueue-controller-manager -p '{"spec": {"replicas": 1, "template": {"spec": {"containers": [{"name": "manager",
         "volumeMounts": [{"name": "cert", "mountPath": "/etc/kueue/metrics/certs"}, {"name": "cert", "mountPath": "/visibility"}]}]}}}}'
       k rollout status deployment kueue-controller-manager --timeout=120s
+undo:
+  - node: workstation
+    script: |
+      ca=$(kubectl -n kueue-system get secret kueue-webhook-server-cert -o jsonpath='{.data.ca\.crt}')
+      for kind in mutating validating; do
+        kubectl get ${kind}webhookconfiguration kueue-$kind-webhook-configuration -o json |
+          jq --arg ca "$ca" '.webhooks[].clientConfig.caBundle = $ca' | kubectl replace -f -
+      done
+      until kubectl -n shop run test --image=registry.k8s.io/pause:3.10.1 --dry-run=server; do sleep 0.5; done
+      kubectl -n shop annotate replicasets -l app=cart --overwrite retry=now
+      crds=$(kubectl get crds -o json | jq -r '.items[] | select(.spec.conversion.webhook) | .metadata.name')
+      kubectl patch crd $crds -p "{\"spec\": {\"conversion\": {\"webhook\": {\"clientConfig\": {\"caBundle\": \"$ca\"}}}}}"

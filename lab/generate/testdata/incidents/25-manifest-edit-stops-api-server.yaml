@@ -23,3 +23,14 @@ works:
       [ -e /shared/edited ] || exit 0
       grep -e --profiling=false /etc/kubernetes/manifests/kube-apiserver.yaml
       grep -e --event-ttl=45m /etc/kubernetes/manifests/kube-apiserver.yaml
+undo:
+  - node: cp-1
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      cp -p /etc/kubernetes/manifests/kube-apiserver.yaml /etc/kubernetes/.edited
+      sed -i 's/^   - --event-ttl=45m$/ &/' /etc/kubernetes/.edited
+      mv /etc/kubernetes/.edited /etc/kubernetes/manifests/kube-apiserver.yaml
+      restart kube-controller-manager
+      until kubectl --server https://$HOSTNAME:6443 --request-timeout=2s get --raw /readyz; do sleep 0.5; done
+      systemctl restart kubelet
+      restart kube-scheduler

@@ -22,3 +22,7 @@ works:
   - node: workstation
     script: |
       timeout 3 kubectl get configmaps -A -o name >/dev/null
+undo:
+  - node: cp-1
+    script: |
+      systemctl stop inventory

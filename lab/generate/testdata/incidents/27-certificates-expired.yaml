@@ -34,3 +34,17 @@ works:
   - node: cp-1
     script: |
       kubectl --request-timeout=5s get namespace kube-system
+undo:
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      # Without --config, kubeadm would first ask the API server.
+      kubeadm certs renew all --config /root/kubeadm.yaml
+      cp /etc/kubernetes/admin.conf /root/.kube/config
+      restart 'etcd|kube-apiserver|kube-controller-manager'
+  - node: all
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      until kubectl --server https://$HOSTNAME:6443 --request-timeout=2s get --raw /readyz; do sleep 0.5; done
+      systemctl restart kubelet
+      restart kube-scheduler

@@ -22,3 +22,14 @@ run:
       rm /tmp/expired.pem
       sleep 2
       systemctl start kubelet || true
+undo:
+  - node: cp-1
+    script: |
+      umask 077
+      kubeconfig=$(kubeadm kubeconfig user --config /root/kubeadm.yaml --org system:nodes --client-name system:node:cp-1)
+      pem=/var/lib/kubelet/pki/kubelet-client-$(date +%F-%H-%M-%S).pem
+      for field in certificate key; do
+        awk "/client-$field-data/ { print \$2 }" <<<"$kubeconfig" | base64 -d >>$pem
+      done
+      ln -sf $pem /var/lib/kubelet/pki/kubelet-client-current.pem
+      systemctl restart kubelet

@@ -14,3 +14,9 @@ run:
       printf 'Filename\tType\tSize\tUsed\tPriority\n/swap.img\tfile\t2097148\t0\t-2\n' >/run/swaps
       mount --bind /run/swaps /proc/swaps
       systemctl restart kubelet || true
+undo:
+  - node: cp-1
+    script: |
+      # This stands for swapoff -a, and for removing the entry from /etc/fstab.
+      umount /proc/swaps
+      systemctl restart kubelet

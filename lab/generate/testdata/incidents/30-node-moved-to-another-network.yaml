@@ -22,3 +22,13 @@ run:
       ip route add default via 10.89.0.1
       systemctl start kubelet
       sleep 30
+undo:
+  - node: cp-1
+    script: |
+      restart() { crictl pods -q --name "^($1)-cp-" | xargs -r crictl rmp -f; }
+      # The router still sends the old address to this node.
+      ip address add 10.88.0.11/32 dev eth0
+      restart 'etcd|kube-apiserver|kube-controller-manager'
+      until kubectl --server https://$HOSTNAME:6443 --request-timeout=2s get --raw /readyz; do sleep 0.5; done
+      systemctl restart kubelet
+      restart kube-scheduler
