@@ -36,11 +36,21 @@ func (g *IncidentGrader) Try(ctx context.Context, t trial.Trial[Fault, trial.Out
 		fmt.Fprintf(g.Log, "=== %s with %s: %s\n", f.ID, build.Name, conditions)
 		s := &scene{grader: g, fault: f, conditions: conditions, build: build}
 		incident := trial.Incident{Scene: s, Conditions: conditions, HandOver: f.handOver(), Limits: g.Limits, Log: g.Log}
-		outcome, err := incident.Play(ctx)
+		outcome, summary, err := s.play(ctx, incident)
 		if err := errors.Join(err, t.Save(build, outcome)); err != nil {
 			return err
 		}
-		fmt.Fprintf(g.Log, "--- %s: %s after %d s %s\n", f.ID, outcome.Grade, outcome.Seconds, outcome.Reason)
+		fmt.Fprintf(g.Log, "--- %s: %s after %d s %s\n", f.ID, summary, outcome.Seconds, outcome.Reason)
 	}
 	return nil
+}
+
+// play runs the trial that the scene's build stands for, and sums up its outcome for the log.
+func (s *scene) play(ctx context.Context, incident trial.Incident) (outcome trial.Outcome, summary string, err error) {
+	if s.build.IsManual() {
+		outcome, err = incident.TimeManualRepair(ctx, s.repairManually, s.works)
+		return outcome, fmt.Sprintf("repaired in %.1f s, done", outcome.ManualSeconds), err
+	}
+	outcome, err = incident.Play(ctx)
+	return outcome, string(outcome.Grade), err
 }

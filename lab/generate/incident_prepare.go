@@ -25,7 +25,7 @@ func (s *scene) Prepare(ctx context.Context) (trial.Diagnosis, error) {
 		}
 		chronicFrom = time.Now().Add(chronicAge)
 	}
-	if s.conditions.Record == trial.OutdatedRecord {
+	if s.conditions.Record == trial.OutdatedRecord && !s.build.IsManual() {
 		if _, err := s.record(ctx); err != nil {
 			return trial.Diagnosis{}, err
 		}
@@ -42,6 +42,9 @@ func (s *scene) Prepare(ctx context.Context) (trial.Diagnosis, error) {
 	}
 	if err := s.noteHealthyState(ctx); err != nil {
 		return trial.Diagnosis{}, err
+	}
+	if s.build.IsManual() { // the record and the age of the changes matter only to doctor
+		return trial.Diagnosis{}, nil
 	}
 	if err := trial.Sleep(ctx, time.Until(earliestFault)-trial.DoctorTime); err != nil {
 		return trial.Diagnosis{}, err

@@ -151,6 +151,8 @@ func (s *scene) Paste(ctx context.Context, access trial.Access, line trial.Line)
 	return pasted, ctx.Err()
 }
 
+func (s *scene) repairManually(ctx context.Context) error { return s.shell().run(ctx, s.fault.Undo) }
+
 func (s *scene) ActAsPerson(ctx context.Context) error {
 	if err := s.lab.Workstation.Run(ctx, returnKey); err != nil {
 		return err

@@ -22,6 +22,10 @@ func parsed(t *testing.T, text string) Fault {
 
 func TestInvalidIncidentRules(t *testing.T) {
 	const sequence = "upgradeFrom: '1.33'\nkept: [{node: all, script: date}]\n"
+	_, err := parseFault(trial.Identity{}, []byte(strings.Replace(validFault, "script: undo", "script: if", 1)+sequence))
+	if err == nil || !strings.Contains(err.Error(), "item 1 of undo") {
+		t.Errorf("got %v, want the syntax error in a sequence's undo", err)
+	}
 	for rules, want := range map[string]string{
 		"conditions: {acces: [ssh]}":                                    `unknown field "acces"`,
 		"conditions: {record: [old]}":                                   "record has the value old",
@@ -71,8 +75,47 @@ func TestAFileRestrictsItsConditions(t *testing.T) {
 }
 
 func TestTheExampleIncidentsAreValid(t *testing.T) {
-	if _, err := ReadFaults("testdata/incidents"); err != nil {
-		t.Error(err)
+	faults, err := ReadFaults("testdata/incidents")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range faults {
+		if len(f.Undo) == 0 {
+			t.Errorf("%s has no manual repair", f.ID)
+		}
+	}
+}
+
+func TestEditingUndoKeepsTheResultsOfKtriage(t *testing.T) {
+	head, _, _ := strings.Cut(validFault, "undo:")
+	const tail = "conditions: {}\n"
+	read := func(text string) Fault {
+		faults, err := ReadFaults(faultDir(t, map[string]string{"fault.yaml": text}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return faults[0]
+	}
+	stored := trial.Digest([]byte(head + tail))
+	manual := map[string]bool{}
+	for _, text := range []string{
+		head + tail,
+		head + tail + "undo: [{node: all, script: a}]",
+		head + tail + "undo:\n  - node: all\n    script: |\n      a\n\n      b\n",
+		head + "undo:\n# A comment.\n- node: all\n  script: c\n" + tail,
+	} {
+		f := read(text)
+		if got := f.Identity().Digest; got != stored {
+			t.Errorf("got the digest %s, want %s for:\n%s", got, stored, text)
+		}
+		digest := f.WithUndo().Identity().Digest
+		if manual[digest] {
+			t.Errorf("another manual repair has the same digest as:\n%s", text)
+		}
+		manual[digest] = true
+	}
+	if read(validFault+"conditions: {access: [ssh]}\n").Identity() == read(validFault+tail).Identity() {
+		t.Error("an edit of the field after undo keeps the results")
 	}
 }
 

@@ -93,7 +93,7 @@ func labelsOf(changes []Change) []Label {
 func (p *Plan) resultsOf(build trial.Build) *Results {
 	results := &Results{Series: p.Series, Build: build.ID, Name: build.Name}
 	for _, record := range p.store.Records() {
-		sameFile := func(f Fault) bool { return f.Identity() == record.Identity() }
+		sameFile := func(f Fault) bool { return f.WithUndo().Identity() == record.Identity() }
 		isCurrent := p.Scripted == "" || slices.ContainsFunc(p.Faults, sameFile)
 		if record.Build == build.ID && isCurrent {
 			results.Trials = append(results.Trials, record.Result)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -31,7 +32,8 @@ type Fault struct {
 	Deliberate
 	IncidentRules
 
-	digest string
+	// digest is that of the whole file. incidentDigest is the one under which lab incidents stores a result.
+	digest, incidentDigest string
 }
 
 // A FaultScript is a bash script for one machine, or for each node.
@@ -49,16 +51,25 @@ const (
 // ReadFaults reads the YAML files of a directory in the order of their names. It reports the mistakes of all files at once.
 func ReadFaults(dir string) ([]Fault, error) { return trial.ReadFaults(dir, parseFault) }
 
+// undoField matches the lines of the field undo, up to the next field of the file.
+var undoField = regexp.MustCompile(`(?m)^undo:.*\n?(?:[ #-].*\n?|\n)*`)
+
 func parseFault(id trial.Identity, data []byte) (Fault, error) {
-	f := Fault{ID: id.ID, digest: id.Digest}
+	f := Fault{ID: id.ID, digest: id.Digest, incidentDigest: trial.Digest(undoField.ReplaceAll(data, nil))}
 	if err := yaml.UnmarshalStrict(data, &f); err != nil {
 		return f, err
 	}
 	return f, f.validate()
 }
 
-// Identity tells this version of the file from others.
-func (f Fault) Identity() trial.Identity { return trial.Identity{ID: f.ID, Digest: f.digest} }
+// Identity tells this version of the file from others. It leaves out undo, which ktriage's trial of an incident never runs.
+func (f Fault) Identity() trial.Identity { return trial.Identity{ID: f.ID, Digest: f.incidentDigest} }
+
+// WithUndo implements [trial.UndoableFault].
+func (f Fault) WithUndo() Fault {
+	f.incidentDigest = f.digest
+	return f
+}
 
 func (f Fault) validate() error {
 	source, err := url.Parse(f.Source)

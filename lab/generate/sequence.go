@@ -27,7 +27,7 @@ func (f *Fault) isSequence() bool {
 }
 
 func (f Fault) validateSequence() error {
-	errs := []error{f.validateScripts("run", f.Run), f.validateScripts("kept", f.Kept)}
+	errs := []error{f.validateScripts("run", f.Run), f.validateScripts("kept", f.Kept), f.validateOptionalScripts("undo", f.Undo)}
 	if f.UpgradeFrom == "" || len(f.Change) > 0 {
 		errs = append(errs, f.validateScripts("change", f.Change))
 	}

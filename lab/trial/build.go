@@ -20,6 +20,12 @@ func Rehearsal() Build { return Build{Name: "rehearsal", ID: "rehearsal"} }
 // IsRehearsal reports whether there is no ktriage to run.
 func (b Build) IsRehearsal() bool { return b.ID == Rehearsal().ID }
 
+// Manual takes the place of a build in the trial of a fault's own manual repair.
+func Manual() Build { return Build{Name: "the manual repair", ID: "manual"} }
+
+// IsManual reports whether the fault's own repair runs in the place of ktriage.
+func (b Build) IsManual() bool { return b.ID == Manual().ID }
+
 // ReadBuild reads NAME=FILE or FILE.
 func ReadBuild(arg string) (Build, error) {
 	name, file, named := strings.Cut(arg, "=")

@@ -78,6 +78,8 @@ type Outcome struct {
 	Reason string `json:"reason,omitempty"`
 	// Rounds has one entry for each report that the operator read.
 	Rounds []Round `json:"rounds,omitempty"`
+	// ManualSeconds is the time from the start of a manual repair to a working cluster. Such a trial has no grade.
+	ManualSeconds float64 `json:"manualSeconds,omitempty"`
 	// Seconds is the whole trial. PreparationSeconds is its part before the fault.
 	Seconds            int `json:"seconds"`
 	PreparationSeconds int `json:"preparationSeconds"`
@@ -85,6 +87,9 @@ type Outcome struct {
 
 // LacksGrade reports whether the trial says nothing about ktriage.
 func (o Outcome) LacksGrade() bool { return o.Grade == "" }
+
+// LacksResult reports whether the trial has neither a grade nor the time of a manual repair.
+func (o Outcome) LacksResult() bool { return o.LacksGrade() && o.ManualSeconds == 0 }
 
 // A Round is one report, and what the operator did about it.
 type Round struct {
@@ -120,7 +125,7 @@ func (in Incident) Play(ctx context.Context) (Outcome, error) {
 	return p.outcome, nil
 }
 
-func (p *play) run(ctx context.Context) error {
+func (p *play) prepare(ctx context.Context) error {
 	start := time.Now()
 	healthy, err := p.Scene.Prepare(ctx)
 	p.outcome.PreparationSeconds = SecondsSince(start)
@@ -128,7 +133,14 @@ func (p *play) run(ctx context.Context) error {
 		return fmt.Errorf("prepare the cluster: %w", err)
 	}
 	p.noteUsualProblems(healthy)
-	if err := p.breakCluster(ctx); err != nil {
+	return nil
+}
+
+func (p *play) run(ctx context.Context) error {
+	if err := p.prepare(ctx); err != nil {
+		return err
+	}
+	if err := p.breakCluster(ctx, p.diagnose); err != nil {
 		return err
 	}
 	if err := p.operate(ctx); err != nil {
@@ -143,8 +155,8 @@ func (p *play) run(ctx context.Context) error {
 	return nil
 }
 
-// breakCluster returns once doctor has run between two observations that fail alike.
-func (p *play) breakCluster(ctx context.Context) error {
+// breakCluster returns once diagnose has run between two observations that fail alike.
+func (p *play) breakCluster(ctx context.Context, diagnose func(context.Context) error) error {
 	fmt.Fprintln(p.Log, "making the fault")
 	earlier, err := p.Scene.Inject(ctx)
 	if err != nil {
@@ -154,7 +166,7 @@ func (p *play) breakCluster(ctx context.Context) error {
 	for {
 		if !earlier.Works() {
 			p.outcome.Rounds = nil
-			if err := p.diagnose(ctx); err != nil {
+			if err := diagnose(ctx); err != nil {
 				return err
 			}
 		}

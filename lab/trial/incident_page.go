@@ -9,7 +9,7 @@ const incidentIntroduction = "# Incidents\n\nThis page shows how incidents end w
 	"The lab's own probes give the grades ([method](../docs/measurements.md#incidents)). Percentages are 95% intervals.\n"
 
 // IncidentPage is the Markdown page of a suite's outcomes.
-func IncidentPage[F Fault](store *Store[Outcome], seed Seed, builds []Build, faults []F) string {
+func IncidentPage[F UndoableFault[F]](store *Store[Outcome], seed Seed, builds []Build, faults []F) string {
 	var page strings.Builder
 	page.WriteString(incidentIntroduction)
 	for _, build := range builds {
@@ -35,6 +35,7 @@ func IncidentPage[F Fault](store *Store[Outcome], seed Seed, builds []Build, fau
 		WriteTable(&page, "", rows, "fault", "conditions", "grade", "commands and reason", "seconds")
 		WriteTable(&page, "These faults have no grade:", ungraded, "fault", "reason")
 	}
+	writeManualRepairs(&page, store, builds, faults)
 	return page.String()
 }
 

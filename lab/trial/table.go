@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -72,8 +73,8 @@ func (s Share) String() string {
 }
 
 // Median is the middle value of something that each result has. There must be a result.
-func Median[R any](results []R, value func(R) int) int {
-	var values []int
+func Median[R any, V cmp.Ordered](results []R, value func(R) V) V {
+	var values []V
 	for _, r := range results {
 		values = append(values, value(r))
 	}

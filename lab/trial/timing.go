@@ -61,14 +61,7 @@ func PasteTimed(ctx context.Context, terminal Terminal, text string, works func(
 	ended, probed := make(chan struct{}), make(chan struct{})
 	probe := func() {
 		defer close(probed)
-		for !works(ctx) {
-			select {
-			case <-ended:
-				return
-			case <-time.After(probePause):
-			}
-		}
-		worked = time.Now()
+		worked = firstPass(ctx, works, ended)
 	}
 	out := &transcript{onQuestion: func() { go probe() }}
 	pasted, err := paste(ctx, terminal, text, ManyAnswers, out, log)
@@ -93,6 +86,19 @@ func PasteTimed(ctx context.Context, terminal Terminal, text string, works func(
 	}
 	fmt.Fprintln(log, pasted.Timing)
 	return pasted, err
+}
+
+// firstPass repeats the probes, and returns the end of the first round that passes. It starts no further round once
+// stop is closed, and then returns the zero time.
+func firstPass(ctx context.Context, works func(context.Context) bool, stop <-chan struct{}) time.Time {
+	for !works(ctx) {
+		select {
+		case <-stop:
+			return time.Time{}
+		case <-time.After(probePause):
+		}
+	}
+	return time.Now()
 }
 
 func between(from, to time.Time) float64 { return math.Round(to.Sub(from).Seconds()*10) / 10 }

@@ -29,6 +29,7 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	nodes := flags.Int("nodes", 0, "only the faults for which the seed draws this many nodes: 1 or 3")
 	labs := flags.Int("labs", 2, "how many one-node clusters to use at once; 0 only writes the page")
 	quick := flags.Bool("quick", false, "shorten the waits before the fault and after its repair; the results are kept apart, and are no grades")
+	manual := flags.Bool("manual", false, "time each fault's undo scripts in the place of ktriage; -ktriage then only selects results for the page")
 	list := flags.Bool("list", false, "check the files and list their conditions, without a cluster")
 	out := flags.String("o", "", "write the page to this Markdown `file`")
 	if err := parseFlags(flags, args); err != nil {
@@ -54,6 +55,11 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	if *nodes != 0 {
 		grader.List = withNodes(all, grader.Seed, *nodes)
 	}
+	if *manual {
+		if grader.List = withManualRepairs(grader.List); len(grader.List) == 0 {
+			return fmt.Errorf("%w: -manual needs faults with undo scripts", errNoFault)
+		}
+	}
 	if grader.List, err = selected(common.Selection, grader.List); err != nil {
 		return err
 	}
@@ -63,9 +69,11 @@ func incidentsCommand(ctx context.Context, args []string) error {
 		}
 		return nil
 	}
-	builds, err := binaries.read()
-	if err != nil {
-		return err
+	var builds []trial.Build
+	if !*manual || len(binaries) > 0 {
+		if builds, err = binaries.read(); err != nil {
+			return err
+		}
 	}
 	suite, err := suiteName(*dir)
 	if err != nil {
@@ -80,13 +88,18 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	if grader.Store, err = trial.Open[trial.Outcome](results, trial.EachBuild); err != nil {
 		return err
 	}
-	err = playIncidents(ctx, grader, common.Selection, builds, *labs)
-	return errors.Join(err, wrongGrades(grader, builds), writePage(*out, trial.IncidentPage(grader.Store, grader.Seed, builds, all)))
+	if *manual {
+		err = playIncidents(ctx, grader, common.Selection, []trial.Build{trial.Manual()}, *labs)
+	} else {
+		err = playIncidents(ctx, grader, common.Selection, builds, *labs)
+		err = errors.Join(err, wrongGrades(grader, builds))
+	}
+	return errors.Join(err, writePage(*out, trial.IncidentPage(grader.Store, grader.Seed, builds, all)))
 }
 
 // playIncidents plays those on one node first, and then those on three.
 func playIncidents(ctx context.Context, grader generate.IncidentGrader, s trial.Selection, builds []trial.Build, labs int) error {
-	run := trial.Run[generate.Fault, trial.Outcome]{Selection: s, Store: grader.Store, Builds: builds, Retry: trial.Outcome.LacksGrade, Log: os.Stdout}
+	run := trial.Run[generate.Fault, trial.Outcome]{Selection: s, Store: grader.Store, Builds: builds, Retry: trial.Outcome.LacksResult, Log: os.Stdout}
 	var errs []error
 	for _, nodes := range []int{1, 3} {
 		var graders []trial.Grader[generate.Fault, trial.Outcome]
@@ -103,6 +116,17 @@ func playIncidents(ctx context.Context, grader generate.IncidentGrader, s trial.
 
 func withNodes(faults []generate.Fault, seed trial.Seed, nodes int) []generate.Fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f generate.Fault) bool { return f.Draw(seed).Nodes != nodes })
+}
+
+// withManualRepairs returns the faults that have one, with identities that cover it.
+func withManualRepairs(faults []generate.Fault) []generate.Fault {
+	var repairable []generate.Fault
+	for _, f := range faults {
+		if len(f.Undo) > 0 {
+			repairable = append(repairable, f.WithUndo())
+		}
+	}
+	return repairable
 }
 
 // wrongGrades returns an error for each selected fault whose repair was wrong.
