@@ -110,7 +110,7 @@ cannot parse line "secret": «FakeUnquoted»
 secret="«open sesame»"
 secret: «48151623»
 webhook_secret: «open sesame»
-secret: regcred
+secret: «regcred»
 secret: shop-db created
 using secret: shop/db for the registry
 updated secret: regcred in namespace shop

@@ -108,7 +108,7 @@ func continuesError(s string, key, from, to, end int) bool {
 	}
 	goesOn := strings.IndexByte(":/\"'\\", byteAt(s, next)) >= 0 && !endsLine(s, end) // with a cause, a path or a name
 	hasSubject := isListed(errorSubjects, first) && (goesOn || isSentence(s, from, end) || isListed(errorOpeners, first))
-	readsAsError := goesOn || isSentence(s, from, end) || hasParticiple(s[from:end])
+	readsAsError := goesOn || isCutByFailure || hasParticiple(s[from:end])
 	return hasSubject || isNotValue(first) || isListed(adviceVerbs, first) || (readsAsError && wrapsError(lineBefore(s, key, 48)))
 }
 

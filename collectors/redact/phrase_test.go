@@ -27,6 +27,9 @@ decrypt with passphrase=«open sesame now»: bad decrypt
 --key-passphrase=«open sesame now» --port=1
 DB_PASSWORD=«winter is coming» was rejected
 client_secret = «plain old words»
+secret: «lantern»
+loaded name=hook secret=«sesame» port=1
+cannot read password: «winter is coming»
 request with api_key: «lanternfish» rejected
 bad value for client-secret: «open sesame»
 bad value for db-password: «open sesame»

@@ -106,13 +106,14 @@ func (x setting) cannotNameSecret() bool {
 }
 
 // holdsSecretItself decides for a key such as webhook_secret. Kubernetes refers to a Secret in
-// flags, in camel case and with the bare word. It does not use underscores or the syntax of INI.
+// flags and in camel case. It does not use underscores or the syntax of INI. After the bare word, one word may be either.
 // Whatever the key, a value that no Secret could have as its name is the secret.
 func (x setting) holdsSecretItself() bool {
 	isForeign := x.spaced || strings.Contains(x.key, "_")
 	isUnlikeName := isCompound(x.key) && x.how >= colon && x.isGenerated(8) && !x.isFlag()
 	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
-	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (x.words || isLongNumber || !isObjectName(x.value))
+	isBareWord := strings.EqualFold(x.key, "secret")
+	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (isBareWord || x.words || isLongNumber || !isObjectName(x.value))
 	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !isHyphenatedName(x.value) && x.holdsToken())
 }
 

@@ -113,7 +113,7 @@ api-token   kubernetes.io/service-account-token   3   5d
 web-5d8f7-x72pw worker01 web-5d8f7-x2pwd: worker01
 open /etc/app/db_password errno13
 imagePullSecret: regcred01
-existingSecret = "postgres15"; webhook_secret = "shop-hook-1"; secret="postgres15"
+existingSecret = "postgres15"; webhook_secret = "shop-hook-1"; secret="shop-db"
 ClusterSecret "shop-db-1" is not ready
 auth system:node:worker01; auth=ldap.example.com:636; auth https://a.example:8443/v3; credentials arn:aws:iam::1:role/a1
 waiting for [*v1.Secret *v1.Node]
