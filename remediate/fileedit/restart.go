@@ -9,9 +9,6 @@ import (
 	"github.com/ktriage/ktriage/internal/live/cri"
 )
 
-// stopGraceSeconds is how long a container gets to stop.
-const stopGraceSeconds = 30
-
 // restart restarts the kubelet or a static pod's container. It also removes the container's earlier runs. With one
 // left, the kubelet's back-off could last five minutes.
 func (n *Node) restart(ctx context.Context, name string, in part) error {
@@ -21,7 +18,7 @@ func (n *Node) restart(ctx context.Context, name string, in part) error {
 	return n.runtime(func(conn cri.Conn) (err error) {
 		for _, c := range slices.Backward(in.runs) {
 			if c.Running {
-				err = conn.Stop(ctx, c.ID, stopGraceSeconds)
+				err = conn.Stop(ctx, c.ID, in.graceSeconds())
 			}
 			_ = conn.Remove(ctx, c.ID) // the kubelet may be quicker
 		}

@@ -3,6 +3,7 @@
 // A pod's flags script it: with --crash its container exits (on --first, if it has that too), with --unready its probe fails, with --break=POD that
 // pod's probe fails, and with --ignored the kubelet keeps the earlier pod. With --fill, etcd raises NOSPACE for good.
 // With --outage=POD, that pod exits when this one starts, and stays in back-off until its container is removed.
+// With --lingers, a replaced pod stays, and fails its probe, until its container is stopped.
 // The API server follows a few real settings: see serveAPI.
 package nodetest
 
@@ -51,7 +52,7 @@ type Node struct {
 type pod struct {
 	*content.Pod
 	source, sandbox, container string
-	backsOff                   bool
+	backsOff, isLeaving        bool
 }
 
 func (p *pod) has(flag string) bool { return slices.Contains(p.Args(), flag) }
@@ -163,7 +164,7 @@ func (n *Node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	kind, name, _ := strings.Cut(r.URL.Path[1:], "/")
 	failed := kind == "wrong" || kind == "false"
 	for _, p := range n.pods {
-		failed = failed || kind == "pod" && (p.has("--break="+name) || p.Name == name && p.has("--unready"))
+		failed = failed || kind == "pod" && (p.has("--break="+name) || p.Name == name && (p.has("--unready") || p.isLeaving))
 		failed = failed || (kind == "members" && p.has("--break=members"))
 	}
 	members := []map[string]any{{"name": "cp-1", "peerURLs": []string{n.web.URL}, "clientURLs": []string{n.web.URL + "/true"}}}
@@ -191,7 +192,11 @@ func (n *Node) sync() {
 		}
 	}
 	for name, p := range wanted {
-		if old := n.pods[name]; old != nil && (old.source == p.source || p.has("--ignored") || n.isStuck) {
+		old := n.pods[name]
+		if old != nil {
+			old.isLeaving = old.source != p.source && old.has("--lingers") && old.container != ""
+		}
+		if old != nil && (old.source == p.source || p.has("--ignored") || n.isStuck || old.isLeaving) {
 			p, wanted[name] = old, old
 		} else {
 			p.sandbox = n.id()
