@@ -131,12 +131,13 @@ func (t target) build(ctx context.Context, lab string, progress io.Writer) error
 	return t.buildWith(ctx, compiler{}, lab, progress)
 }
 
-// buildWith compiles into a temporary name first: a build that was interrupted
-// leaves no half of a program that a later run would take for a whole one.
 func (t target) buildWith(ctx context.Context, c compiler, lab string, progress io.Writer) error {
-	if err := os.MkdirAll(filepath.Dir(t.out), 0o755); err != nil {
-		return err
-	}
+	return Once(t.out, func() error { return t.compile(ctx, c, lab, progress) })
+}
+
+// compile writes to a temporary name first: a build that was interrupted
+// leaves no half of a program that a later run would take for a whole one.
+func (t target) compile(ctx context.Context, c compiler, lab string, progress io.Writer) error {
 	partial := t.out + ".partial"
 	// go build keeps an output that has the right build ID, even if its end is missing.
 	if err := os.RemoveAll(partial); err != nil {

@@ -21,11 +21,12 @@ func EnsurePrebuilt(ctx context.Context, v Versions, progress io.Writer) (string
 	if err != nil {
 		return "", err
 	}
-	if _, err := os.Stat(dir); err == nil {
-		return dir, nil
-	}
+	return dir, Once(dir, func() error { return download(ctx, v, dir, progress) })
+}
+
+func download(ctx context.Context, v Versions, dir string, progress io.Writer) error {
 	if _, err := exec.LookPath("micromamba"); err != nil {
-		return "", fmt.Errorf("micromamba is needed to download Kubernetes from conda-forge: %w", err)
+		return fmt.Errorf("micromamba is needed to download Kubernetes from conda-forge: %w", err)
 	}
 	fmt.Fprintf(progress, "installing %s\n", dir)
 	env := fmt.Sprintf("%s.partial-%d", dir, os.Getpid())
@@ -34,7 +35,7 @@ func EnsurePrebuilt(ctx context.Context, v Versions, progress io.Writer) (string
 	cmd := exec.CommandContext(ctx, "micromamba", "create", "-qy", "--prefix", env, "--override-channels", "-c", "conda-forge",
 		"kubernetes-server="+version, "kubernetes-client="+version, "coredns")
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("install Kubernetes %s: %w: %s", version, err, out)
+		return fmt.Errorf("install Kubernetes %s: %w: %s", version, err, out)
 	}
-	return dir, os.Rename(filepath.Join(env, "bin"), dir)
+	return os.Rename(filepath.Join(env, "bin"), dir)
 }

@@ -86,17 +86,16 @@ func cached(name, inputs string, progress io.Writer, fill func(dir string) error
 	if err != nil {
 		return "", err
 	}
-	if _, err := os.Stat(dir); err == nil {
-		return dir, nil
-	}
-	fmt.Fprintf(progress, "installing %s\n", dir)
-	partial := fmt.Sprintf("%s.partial-%d", dir, os.Getpid())
-	if err := os.MkdirAll(partial, 0o755); err != nil {
-		return "", err
-	}
-	defer os.RemoveAll(partial)
-	if err := fill(partial); err != nil {
-		return "", fmt.Errorf("install %s: %w", dir, err)
-	}
-	return dir, os.Rename(partial, dir)
+	return dir, build.Once(dir, func() error {
+		fmt.Fprintf(progress, "installing %s\n", dir)
+		partial := fmt.Sprintf("%s.partial-%d", dir, os.Getpid())
+		if err := os.MkdirAll(partial, 0o755); err != nil {
+			return err
+		}
+		defer os.RemoveAll(partial)
+		if err := fill(partial); err != nil {
+			return fmt.Errorf("install %s: %w", dir, err)
+		}
+		return os.Rename(partial, dir)
+	})
 }
