@@ -21,6 +21,7 @@ run:
 works:
   - node: all
     script: |
+      [ -e /etc/kubernetes/sched.yaml ] || exit 0 # before the fault
       grep -q -e --config= /etc/kubernetes/manifests/kube-scheduler.yaml
 undo:
   - node: all
