@@ -41,7 +41,7 @@ type Run struct {
 	Who     Who
 	Resume  *Standing                     // nil for a plan that was not begun before
 	Say     func(format string, a ...any) // progress, for the operator
-	Warn    func(format string, a ...any) // what the operator must still know afterwards; Say by default
+	Warn    func(format string, a ...any) // what the operator must still know afterwards
 
 	changed time.Time // when the last action ended
 }
@@ -129,7 +129,7 @@ func (r *Run) lost(ctx context.Context, g *gate, s Step) {
 	c := []*checks.Check{g.shrunk(s.Action.Target.Name)}
 	var d *Denied
 	if errors.As(demand(c, r.look(ctx, c)), &d) && d.Finding.Status.Bad() {
-		r.warn("%s has grown again, as can happen after a long outage: make a new plan when this one is done", s.Action.Target.Name)
+		r.Warn("%s has grown again, as can happen after a long outage: make a new plan when this one is done", s.Action.Target.Name)
 	}
 }
 
@@ -473,12 +473,4 @@ func (d *Denied) Error() string {
 		what = fmt.Sprintf("%s: unknown for %s: %s", f.Check, f.Target, f.Summary)
 	}
 	return what
-}
-
-func (r *Run) warn(format string, a ...any) {
-	if r.Warn == nil {
-		r.say(format, a...)
-		return
-	}
-	r.Warn(format, a...)
 }

@@ -73,7 +73,8 @@ func (f *fake) look(ctx context.Context, since time.Time, cs []*checks.Check) (f
 func (f *fake) run(p *Plan) *Run {
 	return &Run{
 		Plan: p, Look: f.look, State: func(context.Context) (State, error) { return f.state, nil },
-		Do: f, Clock: f, Lock: f, Journal: NewJournal(f, nil), Who: Who{User: "u", Host: "h", PID: 1, Tool: "t"},
+		Warn: func(string, ...any) {},
+		Do:   f, Clock: f, Lock: f, Journal: NewJournal(f, nil), Who: Who{User: "u", Host: "h", PID: 1, Tool: "t"},
 	}
 }
 

@@ -15,22 +15,28 @@ import (
 	"github.com/ktriage/ktriage/internal/live/prober"
 )
 
-// stagePatience is for one stage of the canary, which takes a second or two on a healthy cluster.
+// stagePatience is for one stage of the canary, which takes a second or two on a healthy cluster. A controller manager or
+// scheduler that has restarted needs 15 seconds to get its Lease.
 const stagePatience = 20 * time.Second
 
-// runCanary runs some stages of the canary of doctor --probe.
+// Canary returns a prober that runs some stages of the canary of doctor --probe, on one node or, for "", on any.
+func Canary(options prober.Options, config func() (*rest.Config, error), stages []canary.Stage, node string) *prober.Prober {
+	options.Patience = stagePatience
+	return &prober.Prober{Options: options, Config: config, Stages: append(slices.Clone(stages), canary.Swept), OnlyNode: node}
+}
+
+// runCanary runs the canary as the target's administrator.
 func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage) canary.Result {
-	p := prober.Prober{
-		Options: prober.Options{Namespace: metav1.NamespaceDefault, Patience: s.limit(stagePatience)},
-		Config:  func() (*rest.Config, error) { return t.config(Admin) },
-		Stages:  append(stages, canary.Swept),
+	var node string
+	if t.RestartsKubelet {
+		node = t.Node
 	}
+	config := func() (*rest.Config, error) { return t.config(Admin) }
+	p := Canary(prober.Options{Namespace: metav1.NamespaceDefault}, config, stages, node)
+	p.Patience = s.limit(p.Patience)
 	if slices.Contains(stages, canary.Written) {
 		s.writeSize = max(s.writeSize, t.largestObject(ctx))
 		p.Padding = s.writeSize
-	}
-	if t.RestartsKubelet {
-		p.OnlyNode = t.Node
 	}
 	if slices.Contains(stages, canary.Exposed) && t.routesClusterIPs(ctx) {
 		p.Node = t.Node

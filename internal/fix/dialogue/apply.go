@@ -154,7 +154,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
 		wait = 0
 	}
-	earlier, ended := l.latest, l.Console.Now()
+	earlier := l.latest
 	result := l.prove(ctx, record.Problem, view, wait)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
@@ -170,7 +170,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.offerUndo(ctx, record)
 	}
 	if result.Verdict == proof.Fixed {
-		l.succeed(ctx, success{record.Problem, earlier, ended})
+		l.succeed(ctx, success{record.Problem, earlier, result.Repaired})
 	}
 	return result, nil
 }

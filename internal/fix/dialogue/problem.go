@@ -170,11 +170,10 @@ func (l *Loop) treat(ctx context.Context, p report.Problem) (proof.Result, error
 	if !asks || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
 		return proof.Result{}, errNoPlan
 	}
-	ended := l.Console.Now()
 	result := l.prove(ctx, x, l.verificationView(p), l.Wait)
 	l.draw(func(s *layout.Screen) { fixview.Verdict(s, x, result, l.latest, l.Verbose) })
 	if result.Verdict == proof.Fixed {
-		l.succeed(ctx, success{x, earlier, ended})
+		l.succeed(ctx, success{x, earlier, result.Repaired})
 	}
 	return result, nil
 }

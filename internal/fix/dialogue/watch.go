@@ -37,8 +37,16 @@ type watch struct {
 
 	diagnosed time.Time // the latest whole diagnosis
 	// obstacle is what has kept the proof from passing in each whole diagnosis since obstacleSince.
-	obstacle      string
+	obstacle      obstacle
 	obstacleSince time.Time
+}
+
+// An obstacle keeps a proof from passing, and will not end by itself. At most one field is set, and the zero value is no obstacle.
+type obstacle struct {
+	// verdict is set if the result has stopped short of fixed, although no test fails.
+	verdict proof.Verdict
+	// problemID is that of a problem which needs another repair.
+	problemID string
 }
 
 // prove watches a proof until it has passed, cannot pass, or the time is up. It looks at least once.
@@ -63,6 +71,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
 		result = w.look(ctx, isWhole)
 		if isLast || ctx.Err() != nil || (isWhole && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
+			result.Repaired = w.repaired
 			result.Took = l.Console.Now().Sub(w.repaired)
 			return result
 		}
@@ -118,17 +127,17 @@ func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
 
 // cannotPass takes the result of each whole diagnosis. It reports whether one obstacle has stayed that will not end by itself.
 func (w *watch) cannotPass(result proof.Result) bool {
-	var obstacle string
+	var found obstacle
 	switch p := result.Remaining; {
 	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal():
-		obstacle = string(result.Verdict)
+		found.verdict = result.Verdict
 	case p != nil && w.needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
-		obstacle = p.ID
+		found.problemID = p.ID
 	}
-	if now := w.Console.Now(); obstacle != w.obstacle {
-		w.obstacle, w.obstacleSince = obstacle, now
+	if now := w.Console.Now(); found != w.obstacle {
+		w.obstacle, w.obstacleSince = found, now
 	}
-	return obstacle != "" && w.Console.Now().Sub(w.obstacleSince) >= settleTime
+	return found != obstacle{} && w.Console.Now().Sub(w.obstacleSince) >= settleTime
 }
 
 // needsRepair reports whether a problem will not end by itself. After an outage, a client that only waits looks like a fault.

@@ -85,8 +85,9 @@ type Result struct {
 	Remaining *report.Problem
 	// IsCauseGone says that the repair has done its part, although a test fails.
 	IsCauseGone bool
-	// Took is the time from the end of the repair to the result, if the proof was watched.
-	Took time.Duration
+	// Repaired is when the repair ended, and Took the time from then to the result. They are set if the proof was watched.
+	Repaired time.Time
+	Took     time.Duration
 	// Tests has all results.
 	Tests []Test
 }
