@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Look judges the given checks by facts that are asked now. What an earlier look
@@ -42,6 +43,8 @@ type Run struct {
 	Resume  *Standing                     // nil for a plan that was not begun before
 	Say     func(format string, a ...any) // progress, for the operator
 	Warn    func(format string, a ...any) // what the operator must still know afterwards
+	// Unnumbered names the steps by what they do, because the run is one step of a plan with numbers of its own.
+	Unnumbered bool
 
 	changed time.Time // when the last action ended
 }
@@ -101,7 +104,7 @@ func (r *Run) Apply(ctx context.Context) error {
 			if r.Resume.Done[n] {
 				g.done(s.Action, r.Resume.Took[n])
 				touched = true
-				r.say("step %d of %d was done before: %s", n, len(r.Plan.Steps), describe(s))
+				r.announce(n, " was done before")
 				r.lost(ctx, g, s)
 				continue
 			}
@@ -216,7 +219,7 @@ func (r *Run) step(ctx context.Context, g *gate, n int, s Step, touched bool) (c
 	var took time.Duration
 	var outcome Outcome
 	if acted {
-		r.say("step %d of %d was carried out before: %s", n, len(r.Plan.Steps), describe(s))
+		r.announce(n, " was carried out before")
 		took = r.Resume.Took[n]
 	} else {
 		fs := r.guard(ctx, guards)
@@ -235,7 +238,7 @@ func (r *Run) step(ctx context.Context, g *gate, n int, s Step, touched bool) (c
 		if err := r.write(r.record(n, s, Record{Event: Began, Before: before})); err != nil {
 			return stop(err)
 		}
-		r.say("step %d of %d: %s", n, len(r.Plan.Steps), describe(s))
+		r.announce(n, "")
 		began := r.Clock.Now()
 		outcome, err = r.Do.Do(context.WithoutCancel(ctx), r.action(n))
 		r.changed = r.Clock.Now()
@@ -324,7 +327,7 @@ func (r *Run) wait(ctx context.Context, n int, s Step) error {
 	if d <= 0 {
 		return nil
 	}
-	r.say("step %d of %d waits until %s, its earliest start", n, len(r.Plan.Steps), at.Format("15:04:05 MST"))
+	r.say("%s waits until %s, its earliest start", r.stepName(n), at.Format("15:04:05 MST"))
 	return r.Clock.Sleep(ctx, d)
 }
 
@@ -344,7 +347,7 @@ func (r *Run) settle(ctx context.Context, n int, s Step, clears []*checks.Check)
 			if k == StopMember {
 				what = "the kubelet to stop etcd"
 			}
-			r.say("step %d waits %s for %s", n, r.Plan.Options.Settle, what)
+			r.say("%s waits %s for %s", r.stepName(n), r.Plan.Options.Settle, what)
 			if err := r.Clock.Sleep(ctx, time.Duration(r.Plan.Options.Settle)); err != nil {
 				return nil, err
 			}
@@ -357,7 +360,7 @@ func (r *Run) settle(ctx context.Context, n int, s Step, clears []*checks.Check)
 			return fs, nil
 		}
 		if now := r.Clock.Now(); !now.Before(due) && ctx.Err() == nil {
-			r.say("step %d is waiting: %v", n, err)
+			r.say("%s is waiting: %v", r.stepName(n), err)
 			due = now.Add(remind)
 		}
 		if r.Clock.Now().Sub(began) > time.Duration(r.Plan.Options.SettleLimit+r.Plan.Options.Settle) {
@@ -396,6 +399,22 @@ func (r *Run) record(n int, s Step, x Record) Record {
 	t := s.Action.Target
 	x.Step, x.Kind, x.Target = n, s.Action.Kind, &t
 	return x
+}
+
+// announce says that a step has its turn. The remark is empty, or begins with a space.
+func (r *Run) announce(n int, remark string) {
+	if r.Unnumbered {
+		r.say("%s%s", describe(r.Plan.Steps[n-1]), phrase.Prefixed(", which", remark))
+		return
+	}
+	r.say("step %d of %d%s: %s", n, len(r.Plan.Steps), remark, describe(r.Plan.Steps[n-1]))
+}
+
+func (r *Run) stepName(n int) string {
+	if r.Unnumbered {
+		return `"` + describe(r.Plan.Steps[n-1]) + `"`
+	}
+	return fmt.Sprint("step ", n)
 }
 
 func (r *Run) say(format string, a ...any) {

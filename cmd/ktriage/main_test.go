@@ -45,6 +45,8 @@ func TestScripts(t *testing.T) {
 			"node":  node,
 
 			"control-plane": controlPlane,
+			"ends-with":     endsWith,
+			"more-nodes":    moreNodes,
 			"change":        change,
 			"revert-id":     revertID,
 			"capture-id":    captureID,

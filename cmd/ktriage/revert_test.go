@@ -11,12 +11,13 @@ import (
 	"github.com/ktriage/ktriage/remediate/fileedit/nodetest"
 )
 
-// standIns lead ssh and sudo to the node in $WORK/cp-1.
+// standIns lead ssh and sudo to the node in $WORK/HOST. A host without such a directory is cp-1.
 var standIns = map[string]string{
-	"bin/ssh":      `REAL="$(command -v ktriage)" PATH="$WORK/node:$PATH" exec sh`,
+	"bin/ssh": `NODE=cp-1; for arg; do case $arg in cp-?) [ -d "$WORK/$arg/proc" ] && NODE=$arg; esac; done; export NODE; ` +
+		`REAL="$(command -v ktriage)" PATH="$WORK/node:$PATH" exec sh`,
 	"node/id":      `echo 1000`,
 	"node/sudo":    `shift; echo "$*" >>"$WORK/sudo.log"; exec "$@"`,
-	"node/ktriage": `[ "$1" = capture ] && set -- "$@" --node; exec "$REAL" "$@" --host-root "$WORK/cp-1"`,
+	"node/ktriage": `[ "$1" = capture ] && set -- "$@" --node; exec "$REAL" "$@" --host-root "$WORK/$NODE"`,
 }
 
 // controlPlane serves the healthy node cp-1, which both the kubeconfig and --ssh=cp-1 reach.
@@ -34,9 +35,24 @@ func controlPlane(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Setenv("KTRIAGE_DISTRIBUTION", "kubeadm")
 }
 
+// moreNodes serves further control-plane nodes, which only --ssh reaches: more-nodes HOST...
+func moreNodes(ts *testscript.TestScript, _ bool, hosts []string) {
+	served := ts.Value(controlPlaneKey{}).(*servedNode)
+	for _, host := range hosts {
+		n, err := nodetest.StartControlPlane(ts.MkAbs(host))
+		ts.Check(err)
+		ts.Defer(n.Close)
+		ts.Check(n.Write("/etc/hostname", host))
+		served.others = append(served.others, n)
+	}
+}
+
 type controlPlaneKey struct{}
 
-type servedNode struct{ *nodetest.Node }
+type servedNode struct {
+	*nodetest.Node
+	others []*nodetest.Node
+}
 
 // change replaces a text in a file of the control plane, and restarts its programs: change FILE OLD NEW. \n in NEW is a line break.
 func change(ts *testscript.TestScript, _ bool, args []string) {
@@ -45,7 +61,11 @@ func change(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	text := strings.Replace(ts.ReadFile(args[0]), args[1], strings.ReplaceAll(args[2], `\n`, "\n"), 1)
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
-	ts.Check(ts.Value(controlPlaneKey{}).(*servedNode).WriteProcesses())
+	served := ts.Value(controlPlaneKey{}).(*servedNode)
+	ts.Check(served.WriteProcesses())
+	for _, n := range served.others {
+		ts.Check(n.WriteProcesses())
+	}
 }
 
 // revertID sets $ID from the first ktriage fix revert in the last command's output.

@@ -164,6 +164,8 @@ func (f *editFlags) addPeer(fs *pflag.FlagSet) {
 	_ = fs.MarkHidden(remoteedit.PeerFlag)
 	fs.BoolVar(&f.Brief, remoteedit.BriefFlag, false, "print only what a plan needs")
 	_ = fs.MarkHidden(remoteedit.BriefFlag)
+	fs.BoolVar(&f.HasSuccessor, remoteedit.SuccessorFlag, false, "another node gets the same edit next")
+	_ = fs.MarkHidden(remoteedit.SuccessorFlag)
 }
 
 func (f *editFlags) addSkipped(names string) error {

@@ -27,6 +27,7 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 		return err
 	}
 	f.AllowSingleMember = f.recipe.AllowSmall
+	f.Verbose = f.Verbose || f.wantsJSON() // the document has the whole previews
 	x := a.fixer(cmd, &f.editFlags)
 	loop, err := a.newLoop(x, f.limits(cmd.Flags()))
 	if err != nil {

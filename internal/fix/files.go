@@ -94,5 +94,8 @@ func (x *Fixer) editFile(ctx context.Context, file *edit.File) error {
 func (x *Fixer) editedNode() *fileedit.Node {
 	n := fileedit.Inspect(x.Source.HostRoot)
 	n.AllowSmall, n.Skip, n.Note = x.AllowSingleMember, x.SkippedExercises, x.Note
+	n.Passing = x.Passing
+	n.Brief = x.Brief
+	n.HasSuccessor = x.HasSuccessor
 	return n
 }

@@ -42,6 +42,8 @@ type Options struct {
 	EditID string
 	// Peer is set on the far end of --ssh. It is this host, as the near end names it.
 	Peer string
+	// HasSuccessor is set on the far end of --ssh if a plan gives another node the same edit next.
+	HasSuccessor bool
 }
 
 // A Fixer makes one change.

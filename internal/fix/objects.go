@@ -74,7 +74,7 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 	if err := x.acceptRisk(ctx, e.Risk); err != nil {
 		return err
 	}
-	e.Brief = x.Brief
+	e.Detail = x.objectDetail()
 	if x.isStep() {
 		e.Pace = objectedit.BeforeProof
 	}
@@ -83,6 +83,17 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 	}
 	_, r.UndoFlags, _ = strings.Cut(x.Connection.Command("ktriage fix undo"), "fix undo")
 	return r.Run(ctx, e.Entry, e)
+}
+
+// objectDetail says how much a preview shows of the objects that are created or deleted.
+func (x *Fixer) objectDetail() objectedit.Detail {
+	switch {
+	case x.Brief:
+		return objectedit.Brief
+	case x.isStep():
+		return objectedit.Whole
+	}
+	return objectedit.WholeIfFew
 }
 
 // preparePruning sets the time limit of a deletion of many objects, and returns its namespace.

@@ -1,19 +1,29 @@
 package fix
 
 import (
-	"fmt"
-	"io"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
-func TestTheErrorOfANodeOutlastsTheProgressLine(t *testing.T) {
-	w := &progressWriter{to: &console.Console{Stderr: io.Discard}}
-	for _, note := range []string{"testing", "edit 4f2a9c-1: verifying: for up to 3m", "the edit failed", "hint: end it"} {
-		fmt.Fprintf(w, "ktriage: cp-1: %s\n", note)
+func TestOnlyASlowStepWritesItsProgressToAFile(t *testing.T) {
+	var log strings.Builder
+	var now time.Time
+	plan := console.Console{Stderr: &log, Now: func() time.Time { return now }}
+	step := plan
+	progress := follow(&step, &plan)
+	step.Passing("applied")
+	step.Note("a test pod may remain")
+	now = now.Add(quietTime)
+	step.Passing("restoring")
+	step.Passing("restored")
+	step.Note("hint: end it")
+	if got, want := log.String(), "ktriage: restoring\n"; got != want {
+		t.Errorf("it wrote %q, want %q", got, want)
 	}
-	if want := "\ncp-1: the edit failed\ncp-1: hint: end it"; w.sinceLastStage != want {
-		t.Errorf("got %q, want %q", w.sinceLastStage, want)
+	if got, want := progress.kept(), "a test pod may remain\nhint: end it"; got != want {
+		t.Errorf("it kept %q, want %q", got, want)
 	}
 }

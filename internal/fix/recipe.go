@@ -83,14 +83,18 @@ func (x *Fixer) selectForRecipe(ctx context.Context, id edit.RecipeID) error {
 }
 
 func (x *Fixer) openSession(ctx context.Context) (*session.Session, error) {
-	s, err := NewSession(ctx, x.Env, x.Source, x.StateDirectory)
+	env := *x.Env
+	if x.Brief && x.PassingTo != nil { // the plan's diagnosis has said how the cluster is reached
+		env.Stderr = x.PassingTo
+	}
+	s, err := NewSession(ctx, &env, x.Source, x.StateDirectory)
 	if err != nil {
 		return nil, SourceError{err}
 	}
 	s.Verbose = x.Verbose
-	if x.Brief && x.ShowsProgress() {
-		s.Progress = x.ProgressNote
-	}
+	s.Brief = x.Brief
+	s.Note = x.Note
+	s.Progress = x.Passing
 	return s, nil
 }
 
@@ -167,9 +171,11 @@ func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
 
 // ShowPlan shows a recipe's plan. It is bound to what each step does, and to which member or object.
 func (x *Fixer) ShowPlan(p *remediate.Plan) error {
-	preview := txn.Shown{Text: planview.Text(x.ScreenOf(x.Env), x.Connection, p, x.Verbose)}
+	var preview txn.Shown
 	if x.Brief {
-		preview.Text = planview.Brief(x.ScreenOf(x.Env), x.Connection, p)
+		preview.Diff, preview.Text = planview.Brief(x.Connection, p)
+	} else {
+		preview.Text = planview.Text(x.ScreenOf(x.Env), x.Connection, p, x.Verbose)
 	}
 	repeats := map[string]int{} // for example, each batch of Events is a step
 	for _, step := range p.Steps {
@@ -242,6 +248,7 @@ func (x *Fixer) runRecipeOverSSH(ctx context.Context, request *edit.Recipe) erro
 		Args:     slices.Concat(x.selectHosts(ctx), request.Args()[2:], x.commonFlags()),
 		Hint:     "ktriage doctor --ssh=" + x.hosts[0] + " shows whether the replacement is unfinished, and how to continue it",
 		Operator: operator,
+		Brief:    x.Brief,
 	}
 	remote.Admit = x.api.CheckHalt
 	if x.Verbose {

@@ -69,7 +69,11 @@ func (x *Fixer) findReverts(ctx context.Context, seeksID bool) (revertCache, err
 	if dir, err := ObjectJournal(x.Env, x.StateDirectory); err == nil {
 		d.Journal = dir
 	}
-	all, outcome, err := x.Reverts(ctx, d, seeksID)
+	env := x.Env
+	if x.isStep() { // the plan's own diagnosis has written the same notes
+		env = env.Quiet()
+	}
+	all, outcome, err := env.Reverts(ctx, d, seeksID)
 	if err != nil {
 		return found, err
 	}
@@ -126,7 +130,12 @@ func (x *Fixer) revertCommand(r run.Revert) string {
 }
 
 func (x *Fixer) revert(ctx context.Context, r run.Revert) error {
-	fmt.Fprintf(x.Stdout, "taking back change %s, with the values from %s\n", r.ID, term.Clean(r.Source))
+	switch source := term.Clean(r.Source); {
+	case !x.isStep():
+		fmt.Fprintf(x.Stdout, "taking back change %s, with the values from %s\n", r.ID, source)
+	case x.DryRun:
+		fmt.Fprintf(x.Stdout, "takes the values from %s\n", source)
+	}
 	if r.Object != nil {
 		return x.changeObjects(ctx, r.Object)
 	}

@@ -59,9 +59,6 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 	if x.EditID != "" {
 		args = append(args, "--"+EditIDFlag+"="+x.EditID)
 	}
-	if x.Brief {
-		args = append(args, "--"+remoteedit.BriefFlag)
-	}
 	if undo != nil && (undo.ID != "" || undo.List) && !x.isStep() { // only the right node has an edit's ID
 		x.Cluster = "that of " + strings.Join(x.hosts, ", ")
 		args = append(args, x.farEndFlags()...)

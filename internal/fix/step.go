@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/session"
 )
@@ -39,7 +40,6 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		}
 		step.reverts = reverts
 		action := call.Action
-		var progress *progressWriter
 		switch a := action.(type) {
 		case *edit.Recipe:
 			action = step.withLimits(*a, limits, x.Yes || call.IsUnseen)
@@ -54,14 +54,8 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		case *edit.Resumption:
 			step.reach(a.Access)
 			x.Gate.Unlock()
-		default:
-			if x.ShowsProgress() && !x.Verbose {
-				progress = &progressWriter{to: &x.Console}
-				step.Stderr = progress
-				step.StderrTTY = false
-			}
 		}
-		err = step.Apply(ctx, action, call.Route.Hosts)
+		err = step.applyAsStep(ctx, action, &x.Console)
 		result := ResultOf(err)
 		if !call.DryRun && result != sequence.Unneeded {
 			*reverts = revertCache{}
@@ -70,11 +64,25 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 			call.Route.Exec = true
 			err = HintAtExec(needsExec, x.Connection.Command(call.Args().String()))
 		}
-		if err != nil && progress != nil && call.Route.SSH {
-			err = fmt.Errorf("%w%s", err, progress.sinceLastStage)
-		}
 		return result, err
 	}
+}
+
+// applyAsStep is [Fixer.Apply] for a step of the plan that has a console. The notes of a brief step follow its result.
+func (x *Fixer) applyAsStep(ctx context.Context, action edit.Action, plan *console.Console) error {
+	if !x.Brief {
+		return x.Apply(ctx, action, x.step.Route.Hosts)
+	}
+	progress := follow(&x.Console, plan)
+	err := x.Apply(ctx, action, x.step.Route.Hosts)
+	switch notes := progress.kept(); {
+	case notes == "":
+	case err != nil:
+		return fmt.Errorf("%w\n%s", err, notes)
+	default:
+		fmt.Fprintln(x.Stdout, notes)
+	}
+	return err
 }
 
 func (x *Fixer) forStep(call sequence.Call) (step *Fixer, err error) {

@@ -55,7 +55,12 @@ func (x *Fixer) openEdit(ctx context.Context, e *journal.Entry) (txn.Target, err
 		if err != nil {
 			return nil, err
 		}
-		return c.Open(e)
+		opened, err := c.Open(e)
+		if err != nil {
+			return nil, err
+		}
+		opened.Detail = x.objectDetail()
+		return opened, nil
 	}
 	return nil, fmt.Errorf("edit %s is of the unknown kind %q", e.ID, e.Kind)
 }

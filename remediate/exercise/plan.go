@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
@@ -107,25 +109,17 @@ func (p Plan) Details() []string {
 	return []string{"tests the cluster before and after the edit; the tests are named " + phrase.And(names) + " (--skip-exercise=NAME leaves one out)"}
 }
 
-// Notes says in the preview of an edit what the tests write, and what they cannot show.
-func (p Plan) Notes() (notes []string) {
-	var created []string
+// Footprint returns what the tests create and delete.
+func (p Plan) Footprint() canary.Footprint {
 	var stages []canary.Stage
 	for _, d := range selected(p.Names()) {
 		stages = append(stages, d.stages...)
 	}
-	if slices.Contains(stages, canary.Written) {
-		created = append(created, "a ConfigMap")
-	}
-	if slices.Contains(stages, canary.Deployed) {
-		created = append(created, "a Deployment of one pod")
-	}
-	if slices.Contains(stages, canary.Exposed) {
-		created = append(created, "a Service")
-	}
-	if len(created) > 0 {
-		notes = append(notes, "for the tests, creates and deletes "+phrase.And(created)+" in namespace default")
-	}
+	return canary.FootprintOf(metav1.NamespaceDefault, stages)
+}
+
+// Notes says in the preview of an edit what the tests cannot show.
+func (p Plan) Notes() (notes []string) {
 	for _, reason := range p.Unseen {
 		notes = append(notes, "cannot fully verify the edit, because "+reason)
 	}

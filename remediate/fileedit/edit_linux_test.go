@@ -47,6 +47,7 @@ type rig struct {
 	restartError   error
 	stored         map[string]string // in etcd, by the key below the prefix
 	hasRealEtcd    bool
+	isFirstOfPlan  bool // of several nodes
 }
 
 func newRig(t *testing.T) *rig {
@@ -82,6 +83,7 @@ func (s stages) Write(b []byte) (int, error) {
 
 func (r *rig) node() *Node {
 	n := Inspect(r.Root)
+	n.Brief, n.HasSuccessor = r.isFirstOfPlan, r.isFirstOfPlan
 	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
 	n.kubeletStarted = r.kubeletStarted

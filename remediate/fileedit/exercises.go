@@ -143,8 +143,8 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	if isDown || (d == txn.Forward && e.hasRefusedLogin()) || e.isUnfinished || e.kind.exerciseNeeds(e.before, d).isOutage {
 		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != setup.TryRunningPods })
 	}
-	if len(names) > 0 && e.node.Note != nil {
-		e.node.Note("checking what works before the change")
+	if len(names) > 0 && e.node.Passing != nil {
+		e.node.Passing("checking what works before the change")
 	}
 	worked := e.session.Baseline(ctx, e.exerciseTarget(ctx, !d, e.before), names)
 	if d == txn.Forward {

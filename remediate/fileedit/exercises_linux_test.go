@@ -121,7 +121,7 @@ func TestThePreviewAnnouncesTheExercises(t *testing.T) {
 	r.runner.Confirm = func(context.Context) bool { return false }
 	r.fails(r.fix("manifest kube-apiserver --set-flag api-audiences=vault"), "not confirmed")
 	r.says("WARNING: issued tokens may depend on the default that --api-audiences replaces")
-	r.says("for the tests, creates and deletes a ConfigMap, a Deployment of one pod and a Service in namespace default")
+	r.says("for the tests, creates and deletes a ConfigMap, a Service and a one-pod Deployment in namespace default")
 }
 
 func TestAnImageThatRanOnDataIsNotRestored(t *testing.T) {

@@ -147,6 +147,13 @@ func (e *Edit) writeConfig(ctx context.Context, c storedConfig) error {
 	return c.api.Request(ctx, http.MethodPut, c.path(), "application/json", "application/json", changed, nil)
 }
 
+// A laggingNode shares the ConfigMap, and may still have the previous values.
+type laggingNode string
+
+func (n laggingNode) Error() string {
+	return "node " + string(n) + " shares it, and was not seen to have the edit"
+}
+
 // checkOtherNodes returns an error unless every other node that shares the ConfigMap is seen to have the settings.
 func (c storedConfig) checkOtherNodes(ctx context.Context) error {
 	const asMetadata = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
@@ -159,7 +166,7 @@ func (c storedConfig) checkOtherNodes(ctx context.Context) error {
 	}
 	for _, other := range nodes.Items {
 		if other.Name != c.node && !c.hasSettings(ctx, c.api, other.Name, c.Plan) {
-			return fmt.Errorf("node %s shares it, and was not seen to have the edit", other.Name)
+			return laggingNode(other.Name)
 		}
 	}
 	return nil
@@ -193,10 +200,14 @@ func (e *Edit) previewStorage(ctx context.Context, d txn.Direction) []string {
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
 	c, err := e.readConfig(ctx, s, d)
+	var diff string
+	if !e.node.Brief {
+		diff = prefixed(":\n", c.diff())
+	}
 	switch {
 	case err == nil && len(c.Settings) == 0:
 	case d == txn.Back && e.storage.isStored && !c.NeedsReview:
-		return []string{"also takes the edit out of " + s.String() + prefixed(":\n", c.diff())}
+		return []string{"also takes the edit out of " + s.String() + diff}
 	case d == txn.Back && err == nil:
 		return []string{"leaves " + s.String() + " as it is, so kubeadm upgrade may bring the edit back"}
 	case d == txn.Back, c.NeedsReview:
@@ -205,7 +216,7 @@ func (e *Edit) previewStorage(ctx context.Context, d txn.Direction) []string {
 		return []string{"if " + s.String() + " has the previous values, also changes them there, for kubeadm upgrade and for nodes that join"}
 	default:
 		e.storage.isAnnounced = true
-		return []string{"once all nodes have the edit, also changes " + s.String() + ", for kubeadm upgrade and for nodes that join:\n" + c.diff()}
+		return []string{"once all nodes have the edit, also changes " + s.String() + ", for kubeadm upgrade and for nodes that join" + diff}
 	}
 	return nil
 }
@@ -226,10 +237,14 @@ func (e *Edit) store(ctx context.Context, runner txn.Runner) {
 	}
 	var lines []string
 	if len(c.Settings) > 0 {
-		if err := e.storeIfSafe(ctx, runner, c); err != nil {
+		err := e.storeIfSafe(ctx, runner, c)
+		_, isEarly := errors.AsType[laggingNode](err)
+		switch {
+		case isEarly && e.node.HasSuccessor: // the last node stores the edit, or says why it cannot
+		case err != nil:
 			lines = append(lines, term.Clean(fmt.Sprintf("%s was not changed: %v", s, err)),
 				"for kubeadm upgrade to keep the edit, make this change once every node that shares it has the edit (kubectl -n kube-system edit configmap "+s.name+"):", c.diff())
-		} else {
+		default:
 			lines = append(lines, s.String()+" has the edit too, so kubeadm upgrade keeps it")
 		}
 	}

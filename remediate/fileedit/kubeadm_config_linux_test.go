@@ -85,6 +85,19 @@ func TestKubeadmsConfigurationWaitsForTheLastNode(t *testing.T) {
 	r.wantVerbosity("4")
 }
 
+func TestAPlanLeavesKubeadmsConfigurationToItsLastNode(t *testing.T) {
+	t.Parallel()
+	r := newKubeadmRig(t)
+	r.addNode()
+	r.isFirstOfPlan = true
+	r.must(r.fix("manifest kube-scheduler --set-flag v=4"))
+	r.says("also changes ConfigMap kube-system/kubeadm-config, for kubeadm upgrade and for nodes that join\n")
+	if output := r.out.String(); strings.Contains(output, "was not changed") || strings.Contains(output, "value:") {
+		t.Errorf("it tells the operator to edit the ConfigMap, or repeats the change:\n%s", output)
+	}
+	r.wantVerbosity("1")
+}
+
 func TestANodeThatFailsWithTheEditDoesNotCount(t *testing.T) {
 	t.Parallel()
 	r := newKubeadmRig(t)

@@ -29,8 +29,12 @@ type Node struct {
 	AllowSmall bool
 	// Skip lists exercises that are not to be run.
 	Skip []exercise.Name
-	// Note, if set, reports progress.
-	Note func(format string, a ...any)
+	// Note, if set, reports what the operator should know afterwards, and Passing what the edit is doing.
+	Note, Passing func(format string, a ...any)
+	// Brief does not repeat the change as a diff of kubeadm's ConfigMap in the preview.
+	Brief bool
+	// HasSuccessor says that another node gets the same edit next.
+	HasSuccessor bool
 
 	root                   etcdnode.Root
 	found                  host.Node

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -17,8 +16,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/ownership"
-	"github.com/ktriage/ktriage/internal/parse/phrase"
-	"github.com/ktriage/ktriage/internal/ui/term"
 	writer "github.com/ktriage/ktriage/remediate/live"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -29,12 +26,12 @@ type Edit struct {
 	Entry *journal.Entry
 	record
 	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
-	Risk string
-	// Brief shows an object that is deleted in one line.
-	Brief bool
-	Pace  Pace
+	Risk   string
+	Detail Detail
+	Pace   Pace
 
-	isGenerated bool // the new content differs each time that the edit is planned
+	isGenerated      bool // the new content differs each time that the edit is planned
+	restoresDefaults bool // the objects grant only what the default RBAC policy does
 
 	caution   string   // for the preview
 	doubt     string   // why the edit cannot count as verified
@@ -186,6 +183,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	if e.Objects[0].Released && d == txn.Back {
 		return p, errFinalized
 	}
+	var changes []objectChange
 	for _, x := range e.Objects {
 		now, err := e.get(ctx, x.Path)
 		var next document
@@ -200,7 +198,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 			return p, fmt.Errorf("%s: %w", e.Entry.Target, err)
 		}
 		p.Notes = append(p.Notes, warnings...)
-		p.Diff += e.diff(x, now, next)
+		changes = append(changes, objectChange{x, now, next})
 		e.bind(&p.Binding, x, now, d)
 		if x.Released {
 			continue
@@ -225,15 +223,14 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		isNeedless := func(note string) bool { return note == "" || slices.Contains(p.Notes, note) }
 		p.Notes = append(p.Notes, slices.DeleteFunc(notes, isNeedless)...)
 	}
+	p.Diff = e.diff(changes)
 	if e.Objects[0].Released {
 		p.Notes = append(p.Notes, e.caution, "this cannot be undone: "+errFinalized.Error())
 		return p, e.update()
 	}
-	notes, err := e.planExercises(ctx, d)
-	if err != nil {
+	if err := e.planExercises(ctx, d, &p); err != nil {
 		return p, fmt.Errorf("%s: %w", e.Entry.Target, err)
 	}
-	p.Notes = append(p.Notes, notes...)
 	if e.caution != "" {
 		p.Notes = append(p.Notes, e.caution)
 	}
@@ -244,25 +241,6 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
 	}
 	return p, e.update()
-}
-
-// mostShownWhole is how many objects an edit may have for its preview to show those that it creates or deletes in full.
-const mostShownWhole = 3
-
-// diff shows the change of one object.
-func (e *Edit) diff(x *object, now, next document) string {
-	m := meta(x.either())
-	name := strings.ToLower(m.GetKind()) + "/" + m.GetName()
-	isOneLine := len(e.Objects) > mostShownWhole || (e.Brief && next == nil)
-	if isOneLine && (now == nil) != (next == nil) {
-		verb := "create"
-		if next == nil {
-			verb = "delete"
-		}
-		return term.Clean(verb+" "+name+phrase.Prefixed(" in namespace ", m.GetNamespace())) + "\n"
-	}
-	before, after := hideSecrets(bare(now), next)
-	return txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
 }
 
 // bind adds the change of one object. A restart's time and a new certificate differ each time, so they are left out.

@@ -71,27 +71,27 @@ type network struct {
 // namespace is where the canary runs. That of an add-on usually admits its probes, and the user may write to it.
 func (n *network) namespace() string { return n.providers[0].Metadata.Namespace }
 
-// planExercises finds out whether the edit concerns Services or DNS, and returns notes for the preview. It creates nothing.
-func (e *Edit) planExercises(ctx context.Context, d txn.Direction) (notes []string, err error) {
+// planExercises finds out whether the edit concerns Services or DNS, and announces their tests in the preview. It creates nothing.
+func (e *Edit) planExercises(ctx context.Context, d txn.Direction, preview *txn.Preview) error {
 	x := e.Objects[0]
 	if e.network == nil {
 		providers := e.providersOf(ctx, x)
 		if len(providers) == 0 {
-			return nil, nil
+			return nil
 		}
 		e.network = &network{providers: providers}
 	}
 	for _, p := range e.network.providers {
 		if d == txn.Forward && x.After == nil && p.useOf(x.Before).requires {
-			return nil, fmt.Errorf("the pods of %s %s cannot start without it, and Services or DNS depend on them", p.Kind, p.Metadata.Name)
+			return fmt.Errorf("the pods of %s %s cannot start without it, and Services or DNS depend on them", p.Kind, p.Metadata.Name)
 		}
 	}
-	notes = []string{fmt.Sprintf("tests Services and DNS before and after the edit; for that, creates and deletes a Service, an EndpointSlice and a one-pod Deployment, named %s*, in namespace %s",
-		collectors.CanaryPrefix, e.network.namespace())}
+	preview.Notes = append(preview.Notes, "tests Services and DNS before and after the edit, with objects named "+collectors.CanaryPrefix+"*")
+	preview.TestObjects = canary.Footprint{e.network.namespace(): {canary.Service, canary.EndpointSlice, canary.Deployment}}
 	if delay := e.reloadDelay(); delay > 0 && d == txn.Forward {
-		notes = append(notes, fmt.Sprintf("keeps testing them for %s, since running pods get the new content late", delay))
+		preview.Notes = append(preview.Notes, fmt.Sprintf("keeps testing them for %s, since running pods get the new content late", delay))
 	}
-	return notes, nil
+	return nil
 }
 
 // reloadDelay is how long a provider may take to read an edited volume: the kubelet updates it within 90s, and the

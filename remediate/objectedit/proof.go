@@ -28,7 +28,7 @@ func (e *Edit) notExercised(p progress, seen signs) string {
 			return doubt
 		}
 	}
-	if x.Before == nil && len(e.Objects) > mostShownWhole {
+	if x.Before == nil && len(e.Objects) > few {
 		return prefix + "these objects"
 	}
 	if x.Before == nil || x.After == nil || e.last().Restart {

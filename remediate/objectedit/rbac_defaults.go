@@ -73,7 +73,9 @@ func (c *Cluster) PlanRBACDefaults(ctx context.Context, selection *edit.RBACDefa
 	}
 	switch {
 	case len(planned) > 0:
-		return c.newEdit(defaultRBACLabel, note, planned...), nil
+		e := c.newEdit(defaultRBACLabel, note, planned...)
+		e.restoresDefaults = true
+		return e, nil
 	case note != "":
 		return nil, fmt.Errorf("%s: %w\n%s", defaultRBACLabel, txn.ErrNoChange, note)
 	}

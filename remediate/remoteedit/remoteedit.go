@@ -27,10 +27,13 @@ import (
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
 // Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
-const PeerFlag = "ssh-far-end"
+const PeerFlag = "ssh-edited-host"
 
 // BriefFlag gives the far end [txn.Runner.Brief].
 const BriefFlag = "ssh-brief"
+
+// SuccessorFlag tells a brief far end that another node gets the same edit next.
+const SuccessorFlag = "ssh-has-successor"
 
 // ExitNothing is the far end's exit code if there is nothing to do on the node.
 const ExitNothing = 6
@@ -48,6 +51,7 @@ const exitRefused, exitUsage = 4, 64
 const (
 	output   = "1 "
 	note     = "2 "
+	passing  = "5 "
 	question = "? "
 	// verified is a whole line.
 	verified = "! verified"
@@ -57,6 +61,8 @@ const (
 	diffLine    = "4 "
 	previewLine = "3 "
 	binding     = "! binding "
+	// testObjects precedes the JSON of [txn.Shown.TestObjects].
+	testObjects = "! tests "
 )
 
 type tagged struct {
@@ -92,8 +98,9 @@ func (n *NearEnd) Show(preview txn.Shown) error {
 	if _, err := io.WriteString(&tagged{to: n.out, tag: previewLine}, preview.Text); err != nil {
 		return err
 	}
-	text, _ := json.Marshal(preview.Binding) // it has only strings
-	_, err := fmt.Fprintf(n.out, "%s%s\n", binding, text)
+	objects, _ := json.Marshal(preview.TestObjects) // both have only strings
+	bound, _ := json.Marshal(preview.Binding)
+	_, err := fmt.Fprintf(n.out, "%s%s\n%s%s\n", testObjects, objects, binding, bound)
 	return err
 }
 
@@ -122,6 +129,7 @@ func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) 
 	ctx, cancel := context.WithCancelCause(ctx)
 	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, 1)
 	c.Stdout, c.Stderr = &tagged{to: out, tag: output}, &tagged{to: out, tag: note}
+	c.PassingTo = &tagged{to: out, tag: passing}
 	go func() { // ends with the input, or the program
 		if in.Scan() {
 			answer <- in.Text()
@@ -177,6 +185,36 @@ func (command Command) admit(ctx context.Context) error {
 	return command.Admit(ctx)
 }
 
+// argsFor returns the arguments for the first of the hosts that are left.
+func (command Command) argsFor(left []string) []string {
+	args := slices.Clone(command.Args)
+	if command.Brief {
+		args = append(args, "--"+BriefFlag)
+	}
+	if command.Brief && len(left) > 1 {
+		args = append(args, "--"+SuccessorFlag)
+	}
+	return append(args, "--"+PeerFlag+"="+left[0])
+}
+
+// outputs has what the hosts of a brief command have printed, each different text with the first host that printed it.
+type outputs map[string]string
+
+// label names the host before each line that does not continue the previous one. It does not repeat an earlier host's text.
+func (seen outputs) label(host, text string) (labelled string) {
+	if first := seen[text]; first != "" {
+		return host + ": the same as on " + first + "\n"
+	}
+	seen[text] = host
+	for line := range strings.Lines(text) {
+		if !strings.HasPrefix(line, " ") {
+			labelled += host + ": "
+		}
+		labelled += line
+	}
+	return labelled
+}
+
 // signals are what a node has said about its edit.
 type signals struct{ isVerified, wasDown bool }
 
@@ -198,22 +236,30 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
 	var done, skipped, unverified []string
 	wereAllDown := true
+	seen := outputs{}
 	for i, host := range hosts {
 		if err := command.admit(ctx); err != nil && len(done) > 0 && !readOnly {
 			return txn.Failed(fmt.Errorf("%w%s%s", err, list("done", done), list("not tried", hosts[i:])))
 		} else if err != nil {
 			return err
 		}
-		if !command.Brief || (len(hosts) > 1 && !readOnly) {
+		var printed strings.Builder
+		ofHost := c
+		if !command.Brief {
 			fmt.Fprintln(c.Stdout, HostHeading+host)
+		} else if len(hosts) > 1 {
+			ofHost.Stdout = &printed
 		}
-		client.Args = append(slices.Clone(command.Args), "--"+PeerFlag+"="+host)
+		client.Args = command.argsFor(hosts[i:])
 		started := false
 		var said signals
 		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
-			return relay(ctx, c, command.Operator, host, stdin, stdout, &said)
+			return relay(ctx, ofHost, command.Operator, host, stdin, stdout, &said)
 		})
+		if printed.Len() > 0 {
+			fmt.Fprint(c.Stdout, seen.label(host, printed.String()))
+		}
 		var err error
 		touched := true
 		switch {
@@ -226,7 +272,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 			if touched = exit.Code == 0; touched {
 				done = append(done, host)
 			} else {
-				c.Note("%s: skipped", host)
+				c.Passing("%s: skipped", host)
 				skipped = append(skipped, host)
 			}
 			wereAllDown = wereAllDown && said.wasDown
@@ -263,7 +309,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	if wereAllDown && command.OnOutage != nil {
 		command.OnOutage()
 	}
-	if len(hosts) > 1 && !readOnly && (!command.Brief || len(unverified)+len(skipped) > 0) {
+	if len(hosts) > 1 && !readOnly && (!command.Brief || len(skipped) > 0) {
 		fmt.Fprintf(c.Stdout, "done: %s%s%s\n", strings.Join(done, ", "), list("not verified", unverified), list("skipped", skipped))
 	}
 	return nil
@@ -297,6 +343,8 @@ func relay(ctx context.Context, c console.Console, operator txn.Operator, host s
 			preview.Diff += printable(line[len(diffLine):])
 		case strings.HasPrefix(line, previewLine):
 			preview.Text += printable(line[len(previewLine):])
+		case strings.HasPrefix(line, testObjects):
+			err = json.Unmarshal([]byte(line[len(testObjects):]), &preview.TestObjects)
 		case strings.HasPrefix(line, binding):
 			if err = json.Unmarshal([]byte(line[len(binding):]), &preview.Binding); err == nil {
 				err = operator.Show(preview)
@@ -304,6 +352,8 @@ func relay(ctx context.Context, c console.Console, operator txn.Operator, host s
 			preview = txn.Shown{Host: host}
 		case strings.HasPrefix(line, note):
 			c.Note("%s: %s", host, strings.TrimPrefix(line[len(note):], "ktriage: "))
+		case strings.HasPrefix(line, passing):
+			c.Passing("%s: %s", host, strings.TrimPrefix(line[len(passing):], "ktriage: "))
 		default:
 			_, err = io.WriteString(c.Stdout, printable(strings.TrimPrefix(line, output)))
 		}

@@ -28,7 +28,7 @@ func (s *Session) newRun(p *remediate.Plan, journal string, records []remediate.
 	s.awaitsSlowMember = recipe.RelievesSlowMember()
 	s.resumeRecovery(p)
 	run := &remediate.Run{
-		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say, Warn: s.Note,
+		Plan: p, Clock: countdown{writer.Clock{}, s.passing}, Who: Identity(s.Version), Say: s.say, Warn: s.Note, Unnumbered: s.Brief,
 		State: func(ctx context.Context) (remediate.State, error) { return s.state(ctx, recipe) },
 		Look: func(ctx context.Context, since time.Time, cs []*checks.Check) []checks.Finding {
 			return s.evaluate(ctx, recipe, since, cs)
@@ -61,6 +61,7 @@ func (s *Session) Rehearse(ctx context.Context, p *remediate.Plan, resume bool) 
 	switch step, err := run.Rehearse(ctx); {
 	case err != nil:
 		return s.worded(err)
+	case s.Brief:
 	case step == 0:
 		s.Note("dry run: no step is left, and nothing was changed")
 	default:
@@ -110,8 +111,10 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	if err := s.prepareFiles(p); err != nil {
 		return err
 	}
-	s.passing("plan saved as %s", s.PlanFile(p))
-	s.passing("journal %s; locked by %s", file.Name(), lock.Kinds())
+	if !s.Brief {
+		s.passing("plan saved as %s", s.PlanFile(p))
+		s.passing("journal %s; locked by %s", file.Name(), lock.Kinds())
+	}
 
 	run.Do, run.Lock = act, lock
 	err = run.Apply(ctx)

@@ -83,6 +83,12 @@ func Identity(version string) remediate.Who {
 
 // progress reports a journal record.
 func (s *Session) progress(r remediate.Record) {
+	if s.Brief {
+		for _, line := range planview.Results(r) {
+			s.Note("%s", line)
+		}
+		return
+	}
 	state, outcomes := planview.Progress(r, s.Verbose)
 	if state != "" {
 		s.passing("%s", state)

@@ -32,6 +32,8 @@ type Session struct {
 	// Progress, if set, takes the place of Note for what matters only while the plan runs.
 	Progress func(format string, a ...any)
 	Verbose  bool // progress and refusals name guards
+	// Brief is for a recipe that is one step of a repair. Its progress has no numbers of steps, and no paths of journals.
+	Brief bool
 	// Cluster, unless it is zero, is the only cluster that plans are made for.
 	Cluster clusterid.Identity
 

@@ -56,6 +56,9 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if r.OnVerified != nil {
 		r.OnVerified()
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: %s\n", clean(result))
+	if !r.Brief {
+		result = "done: " + result
+	}
+	fmt.Fprintln(r.Console.Stdout, clean(result))
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
@@ -45,12 +46,18 @@ func (b *Binding) Add(subject, uid string, before, after []byte) {
 type Shown struct {
 	// Host is that of --ssh, if the preview comes from there.
 	Host string
-	// Diff comes before Text, which has the rest.
-	Diff, Text string
-	Binding    Binding
+	// Diff is the change itself: a unified diff, or sentences. Text has the notes on it.
+	Diff, Text  string
+	TestObjects canary.Footprint
+	Binding     Binding
 }
 
-func (s Shown) String() string { return s.Diff + s.Text }
+func (s Shown) String() string {
+	if len(s.TestObjects) == 0 {
+		return s.Diff + s.Text
+	}
+	return s.Diff + s.Text + "for the tests, creates and deletes " + clean(s.TestObjects.String()) + "\n"
+}
 
 // An Operator confirms changes. It is a person at a terminal, the near end of --ssh, or a plan that a person has confirmed.
 type Operator interface {

@@ -21,6 +21,9 @@ func (r *Runner) guard(ctx context.Context) (_ context.Context, release func()) 
 	pipe := make(chan os.Signal, 1)
 	signal.Notify(pipe, syscall.SIGPIPE)
 	r.Console.Stderr = watched{r.Console.Stderr, cancel}
+	if r.Console.PassingTo != nil {
+		r.Console.PassingTo = watched{r.Console.PassingTo, cancel}
+	}
 	return ctx, func() { cancel(nil); stop() } // SIGPIPE stays caught, so that the exit code tells the outcome
 }
 

@@ -1,7 +1,7 @@
 // Package txn runs an edit as a transaction: preview, confirm, journal, apply, verify, and restore on failure.
 //
 // Standard error names each stage as "ktriage: edit ID: STAGE:": saved, applied, verifying, and after a failure
-// restoring and restored.
+// restoring and restored. A brief runner leaves the ID and the journal out.
 package txn
 
 import (
@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -92,6 +93,8 @@ type Preview struct {
 	Notes []string // what restarts, and warnings
 	// Details follow the notes, unless the runner is brief. They describe no risk.
 	Details []string
+	// TestObjects are created and deleted to verify the edit.
+	TestObjects canary.Footprint
 	// Changes says that there is a change even if Diff is empty.
 	Changes bool
 	Binding Binding
@@ -190,7 +193,9 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	if err := r.mark(e, journal.Applying); err != nil {
 		return err
 	}
-	r.stage(e, "saved", "the previous content is in "+r.Journal.File(e.ID))
+	if !r.Brief {
+		r.stage(e, "saved", "the previous content is in "+r.Journal.File(e.ID))
+	}
 	if err = context.Cause(ctx); err == nil {
 		err = write(ctx, t, Forward)
 	}
@@ -286,11 +291,14 @@ func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverif
 	} else if r.OnVerified != nil {
 		r.OnVerified()
 	}
-	if r.Brief && lost == "" && (unverified == nil || unverified.IsOnlyUntested) {
+	if r.Brief {
+		if lost != "" || (unverified != nil && !unverified.IsOnlyUntested) {
+			fmt.Fprintf(r.Console.Stdout, "the edit of %s is %s%s\n", clean(e.Target), outcome, lost)
+		}
 		return
 	}
 	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, lost)
-	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 && !r.Brief {
+	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
 		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
 	}
 }
@@ -344,7 +352,7 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			text += clean(line) + "\n"
 		}
 	}
-	if err := r.show(Shown{Diff: p.Diff, Text: text, Binding: p.Binding}); err != nil || r.DryRun {
+	if err := r.show(Shown{Diff: p.Diff, Text: text, TestObjects: p.TestObjects, Binding: p.Binding}); err != nil || r.DryRun {
 		return nil, err
 	}
 	if err := r.confirm(ctx, d); err != nil {
@@ -474,7 +482,11 @@ func (r Runner) mark(e *journal.Entry, s journal.Stage) error {
 }
 
 func (r Runner) stage(e *journal.Entry, name, detail string) {
-	r.Console.Note("edit %s: %s: %s", e.ID, name, detail)
+	if r.Brief {
+		r.Console.Passing("%s: %s", name, detail)
+	} else {
+		r.Console.Passing("edit %s: %s: %s", e.ID, name, detail)
+	}
 }
 
 func (r Runner) undoCommand(e *journal.Entry) string { return "ktriage fix undo " + e.ID + r.UndoFlags }

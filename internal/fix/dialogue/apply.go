@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -63,18 +63,20 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 	if l.JSON {
 		return false, l.writePlan(record, previews)
 	}
-	l.drawPreviews(record, previews)
-	var steps []fixview.Step
-	for _, preview := range previews {
-		steps = append(steps, fixview.Step{Number: preview.Step + 1, Remedy: record.Steps[preview.Step].Remedy})
+	l.drawWholePreviews(record, previews)
+	steps := l.stepsOf(record, previews)
+	for i := range steps {
+		leaveOutNamedDeletion(&steps[i], record.Steps[previews[i].Step])
 	}
 	l.draw(func(s *layout.Screen) {
 		fixview.ByHand(s, "First", first)
 		fixview.Plan(s, steps, len(record.Steps))
 		fixview.ByHand(s, "By hand", record.ByHand)
-		if l.triesFunctions(record.Problem) {
-			fixview.Trial(s, record.Problem, l.View.Source.Probe.Namespace)
+		var stages []canary.Stage
+		if l.waitAfter(record) > 0 {
+			stages = l.triedStages(record.Problem)
 		}
+		fixview.Tests(s, l.testObjects(previews), stages, l.View.Source.Probe.Namespace)
 	})
 	isDangerous := slices.ContainsFunc(steps, func(step fixview.Step) bool { return step.Risk == checks.Dangerous })
 	return l.agree(ctx, "Continue?", isDangerous)
@@ -103,40 +105,19 @@ func (l *Loop) agree(ctx context.Context, question string, isDangerous bool) (bo
 	return true, nil
 }
 
-func (l *Loop) drawPreviews(record *sequence.Record, previews []sequence.Preview) {
-	for i, preview := range previews {
-		// Steps of one line each, such as deletions, form a list.
-		isListed := !l.Verbose && isOneLine(preview)
-		draw := l.draw
-		if isListed && i > 0 && isOneLine(previews[i-1]) {
-			draw = l.print
-		}
-		draw(func(s *layout.Screen) {
-			needsHeading := l.Verbose || preview.IsUnneeded || preview.Obstacle != nil || preview.Restores
-			if len(record.Steps) > 1 && needsHeading {
-				s.Text(layout.Strong, fmt.Sprintf("Step %d of %d", preview.Step+1, len(record.Steps)))
-			}
-			switch {
-			case preview.IsUnneeded:
-				s.Text(layout.Plain, "At present, this step has nothing to change.")
-			case preview.Obstacle != nil:
-				s.Text(layout.Warning, "This step is checked again after the earlier ones. At present it would be refused:")
-				fixview.Output(s, "  ", redact.Output(preview.Obstacle.Error()))
-			case preview.Restores:
-				s.Text(layout.Plain, "This step was interrupted. It is first taken back, as follows, and then repeated if it still fits.")
-			}
-			fixview.Output(s, "", preview.Text)
-		})
+// waitAfter returns how long the proof of a plan is watched. It cannot pass before the operator has run the commands that are left.
+func (l *Loop) waitAfter(record *sequence.Record) time.Duration {
+	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
+		return 0
 	}
+	return l.Wait
 }
-
-func isOneLine(preview sequence.Preview) bool { return strings.Count(preview.Text, "\n") == 1 }
 
 // carryOut applies the steps, and says whether the problem is gone. The caller holds the lock.
 func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (proof.Result, error) {
 	states := l.statesOf(record)
 	l.draw(func(*layout.Screen) {})
-	wait := l.Wait
+	wait := l.waitAfter(record)
 	if err := runner.Apply(ctx, record); err != nil {
 		stopped, _ := errors.AsType[*sequence.StepError](err)
 		if stopped != nil && stopped.Result == sequence.Refused && !record.HasStarted() {
@@ -150,9 +131,6 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	}
 	if now := l.Cluster(); record.IsFor(now) { // a step may have corrected the kubeconfig's server
 		l.diagnosedCluster = now
-	}
-	if slices.ContainsFunc(record.ByHand, func(step report.Remedy) bool { return step.Command != "" }) {
-		wait = 0
 	}
 	earlier := l.latest
 	result := l.prove(ctx, record.Problem, view, wait)

@@ -44,7 +44,7 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 		if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
 			break
 		}
-		l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p) })
+		l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p, l.Verbose) })
 		widened, err := l.offerWiderView(ctx, p)
 		if isFirst = widened; widened {
 			continue

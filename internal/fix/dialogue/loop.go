@@ -155,7 +155,7 @@ func (l *Loop) resumeCommand(record *sequence.Record) string {
 
 func (l *Loop) newRunner() *sequence.Runner {
 	return &sequence.Runner{
-		Engine: l.Engine, Store: l.Store, Cluster: l.Cluster, Unlock: l.Unlock, Operator: operator{l},
-		ContinueUnverified: l.ContinueUnverified, Brief: !l.Verbose,
+		Engine: l.Engine, Store: l.Store, Cluster: l.Cluster, Unlock: l.Unlock, Operator: &operator{Loop: l},
+		ContinueUnverified: l.ContinueUnverified,
 	}
 }

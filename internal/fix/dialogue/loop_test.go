@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
@@ -88,6 +89,7 @@ func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.R
 	rep := &report.Report{StartedAt: c.now, Functions: c.functions, Status: checks.OK, Totals: report.Totals{OK: 1}}
 	for _, f := range c.faults {
 		finding := report.Finding{Check: checks.ID("check-" + f.id), Target: collectors.Target{Component: collectors.Webhooks, Name: f.id}}
+		finding.Subject = condition.Ref{Kind: "Webhook", Name: f.id}
 		steps := f.steps
 		if view.Node.SSH.On && f.overSSH != nil {
 			steps = f.overSSH
@@ -103,7 +105,7 @@ func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.R
 		case c.isBlind:
 			finding.Status = checks.Unknown
 		default:
-			finding.Status = checks.OK
+			finding.Status, finding.Summary = checks.OK, "it works"
 		}
 		rep.Findings = append(rep.Findings, finding)
 	}
@@ -411,7 +413,7 @@ func TestTheTestPodDecides(t *testing.T) {
 			return c.diagnose(ctx, view)
 		}
 		text := map[proof.Verdict]string{proof.Fixed: "FIXED  Controllers act on changes", proof.NotFixed: "NOT FIXED  The test of controllers failed: no pod"}
-		s.expect(want, false, "a small pod in namespace default", text[want])(s.Problem(t.Context(), c.planID()))
+		s.expect(want, false, "a one-pod Deployment in namespace default", text[want])(s.Problem(t.Context(), c.planID()))
 	}
 }
 

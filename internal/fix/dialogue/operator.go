@@ -10,44 +10,46 @@ import (
 )
 
 // An operator implements [sequence.Operator] on the console.
-type operator struct{ *Loop }
+type operator struct {
+	*Loop
+	// indent is that of the title of the step that runs.
+	indent string
+}
 
-func (o operator) Begin(record *sequence.Record, step int) {
+func (o *operator) Begin(record *sequence.Record, step int) {
 	title := fixview.Title(record.Steps[step].Remedy)
 	if record.Stage == sequence.Undoing {
-		title = "Undo: " + title
+		title = fixview.UndoTitle(record.Steps[step].Remedy)
 	}
-	o.print(func(s *layout.Screen) { s.Hang(fixview.Counter(step+1, len(record.Steps)), layout.Plain, title) })
+	counter := fixview.Counter(step+1, len(record.Steps))
+	o.indent = strings.Repeat(" ", len(counter))
+	o.print(func(s *layout.Screen) { s.Hang(counter, layout.Plain, title) })
 }
 
-func (o operator) End(record *sequence.Record, step int, output string) {
-	indent := strings.Repeat(" ", len(fixview.Counter(step+1, len(record.Steps))))
-	o.print(func(s *layout.Screen) {
-		for line := range strings.Lines(output) {
-			switch line = strings.TrimSuffix(line, "\n"); {
-			case strings.HasPrefix(line, " "), strings.Contains(line, "ktriage fix "): // a list or a command
-				fixview.Output(s, indent, line)
-			default:
-				s.Hang(indent, layout.Plain, line)
-			}
-		}
-	})
+func (o *operator) End(_ *sequence.Record, _ int, output string) { o.Show(output) }
+
+func (o *operator) Show(text string) {
+	o.print(func(s *layout.Screen) { o.addOutput(s, o.indent, text) })
 }
 
-func (o operator) Show(preview string) {
-	o.print(func(s *layout.Screen) { fixview.Output(s, "", preview) })
+func (o *operator) addOutput(s *layout.Screen, indent, text string) {
+	if o.Verbose {
+		fixview.Output(s, indent, text)
+	} else {
+		fixview.Abridged(s, indent, text)
+	}
 }
 
 // Reconfirm needs no answer under --yes, which confirms the report's plan and not a preview. But --yes does not cover
 // a change that somebody else has made in the meantime.
-func (o operator) Reconfirm(ctx context.Context, preview string, d sequence.Difference) bool {
+func (o *operator) Reconfirm(ctx context.Context, preview string, d sequence.Difference) bool {
 	reason := "This step would do something that the preview did not show:"
 	if d == sequence.Overtaken {
 		reason = "What this step edits has changed since the preview. It would now do this:"
 	}
 	o.draw(func(s *layout.Screen) {
 		s.Text(layout.Warning, reason)
-		fixview.Output(s, "", preview)
+		o.addOutput(s, "", preview)
 	})
 	if o.Yes {
 		return d != sequence.Overtaken
@@ -55,7 +57,7 @@ func (o operator) Reconfirm(ctx context.Context, preview string, d sequence.Diff
 	return o.Console.Ask(ctx, "Continue?")
 }
 
-func (o operator) Decide(ctx context.Context, question string) bool {
+func (o *operator) Decide(ctx context.Context, question string) bool {
 	if !o.Interactive {
 		return false
 	}

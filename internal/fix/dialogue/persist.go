@@ -87,6 +87,6 @@ func (l *Loop) drawProblem(p report.Problem) {
 	l.draw(func(s *layout.Screen) {
 		fixview.Headline(s, l.latest, p)
 		s.Gap()
-		fixview.Cause(s, l.latest, p)
+		fixview.Cause(s, l.latest, p, l.Verbose)
 	})
 }

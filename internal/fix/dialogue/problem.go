@@ -163,8 +163,8 @@ func (l *Loop) treat(ctx context.Context, p report.Problem) (proof.Result, error
 	asks := l.Interactive && !l.DryRun
 	l.draw(func(s *layout.Screen) {
 		fixview.ByHand(s, "By hand", slices.Concat(preparations(p), repair.Steps))
-		if asks && l.triesFunctions(x) {
-			fixview.Trial(s, x, l.View.Source.Probe.Namespace)
+		if asks && l.Wait > 0 {
+			fixview.Tests(s, nil, l.triedStages(x), l.View.Source.Probe.Namespace)
 		}
 	})
 	if !asks || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {

@@ -21,13 +21,16 @@ type trial struct {
 	latest []canary.Result
 }
 
-// triesFunctions reports whether the proof of a repair writes test objects.
-func (l *Loop) triesFunctions(x proof.Proof) bool {
-	return l.RunCanary != nil && !l.View.Node.Only && len(x.Stages()) > 0
+// triedStages returns the stages of the canary that runs while a proof is watched. Without any, nothing is written.
+func (l *Loop) triedStages(x proof.Proof) []canary.Stage {
+	if l.RunCanary == nil || l.View.Node.Only {
+		return nil
+	}
+	return x.Stages()
 }
 
 func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
-	if !l.triesFunctions(x) {
+	if len(l.triedStages(x)) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -47,11 +47,13 @@ func (l *Loop) undo(ctx context.Context, record *sequence.Record, question strin
 	if err != nil {
 		return l.withUndoHint(record, fmt.Errorf("the undo is refused, and nothing was changed: %w", err))
 	}
-	l.drawPreviews(record, previews)
+	l.drawWholePreviews(record, previews)
 	l.draw(func(s *layout.Screen) {
+		fixview.UndoPlan(s, l.stepsOf(record, previews), len(record.Steps))
 		s.Row("Undo", "This takes back the edits of plan "+record.ID+", the last one first.",
 			"The problem may return: "+record.Problem.Headline+".")
 		l.addLastingSteps(s, record)
+		fixview.Tests(s, l.testObjects(previews), nil, "")
 	})
 	if confirmed, err := l.agree(ctx, question, false); !confirmed {
 		return err

@@ -2,11 +2,8 @@ package sequence
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/remediate/remoteedit"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -62,37 +59,21 @@ func (c consent) compare(change txn.Shown, written consent) (d Difference) {
 // A previewer is the [txn.Operator] of a dry run, which asks nothing.
 type previewer struct {
 	consent consent
-	output  strings.Builder
-	// earlier, if set, collects the previews of nodes, so that the same change is shown only once.
-	earlier *[]txn.Shown
+	shown   []txn.Shown
+	// printed has what the command has written, and whole has that with the previews in their places.
+	printed, whole strings.Builder
+}
+
+func (p *previewer) Write(b []byte) (int, error) {
+	p.printed.Write(b)
+	return p.whole.Write(b)
 }
 
 func (p *previewer) Show(preview txn.Shown) error {
 	p.consent.add(preview)
-	if p.earlier == nil || preview.Host == "" {
-		p.output.WriteString(preview.String())
-		return nil
-	}
-	p.output.WriteString(onNode(preview, *p.earlier))
-	*p.earlier = append(*p.earlier, preview)
+	p.shown = append(p.shown, preview)
+	p.whole.WriteString(preview.String())
 	return nil
-}
-
-// onNode words the preview of a node. If an earlier node gets the same change, it has only the notes that are new.
-func onNode(preview txn.Shown, earlier []txn.Shown) string {
-	isSame := func(other txn.Shown) bool { return preview.Diff != "" && maps.Equal(other.Binding, preview.Binding) }
-	i := slices.IndexFunc(earlier, isSame)
-	if i < 0 {
-		return remoteedit.HostHeading + preview.Host + "\n" + preview.String()
-	}
-	text := remoteedit.HostHeading + preview.Host + ": the same change as on " + earlier[i].Host + "\n"
-	known := slices.Collect(strings.Lines(earlier[i].Text))
-	for note := range strings.Lines(preview.Text) {
-		if !slices.Contains(known, note) {
-			text += note
-		}
-	}
-	return text
 }
 
 func (*previewer) Confirm(context.Context) bool        { return false }
@@ -121,7 +102,7 @@ func (d *deputy) Confirm(ctx context.Context) bool {
 		text = d.output.String() + text
 		d.output.Reset()
 	} else {
-		text = remoteedit.HostHeading + change.Host + "\n" + text
+		text = "on " + change.Host + ":\n" + text
 	}
 	if ctx.Err() != nil {
 		return false

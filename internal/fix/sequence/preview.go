@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // A Preview is what a step would do now.
@@ -14,6 +15,9 @@ type Preview struct {
 	Step int
 	// Text is what its commands print in a dry run.
 	Text string
+	// Shown has the previews within that text, one for each node. Printed has the rest of it.
+	Shown   []txn.Shown
+	Printed string
 	// IsUnneeded says that there is nothing to change.
 	IsUnneeded bool
 	// Restores says that the text is about taking back an interrupted attempt, which comes before the step is repeated.
@@ -30,7 +34,7 @@ var errEditMissing = errors.New("its edit is in no journal that this run can rea
 // Preview runs the remaining steps as dry runs. It fails if the first one that is needed would be refused.
 func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
-	r.unseen, r.shown = map[int]bool{}, nil
+	r.unseen = map[int]bool{}
 	for i, step := range record.Steps {
 		if step.State == Done {
 			continue
@@ -54,7 +58,6 @@ func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error)
 // PreviewUndo is Preview for [Runner.Undo].
 func (r *Runner) PreviewUndo(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
-	r.shown = nil
 	for i := len(record.Steps) - 1; i >= 0; i-- {
 		step := record.Steps[i]
 		if !step.needsUndo() {
@@ -83,10 +86,7 @@ func firstNeeded(previews []Preview) (found bool, obstacle error) {
 func (r *Runner) dryRun(ctx context.Context, i int, step Step, fixes []command.Fix) Preview {
 	for _, fix := range fixes {
 		p := &previewer{consent: consent{}}
-		if r.Brief {
-			p.earlier = &r.shown
-		}
-		result, err := r.Engine(ctx, Call{Fix: fix, DryRun: true, Stdout: &p.output, Operator: p})
+		result, err := r.Engine(ctx, Call{Fix: fix, DryRun: true, Stdout: p, Operator: p})
 		if result = step.judge(result); !result.isSuccess() {
 			return Preview{Step: i, Obstacle: err}
 		}
@@ -95,7 +95,7 @@ func (r *Runner) dryRun(ctx context.Context, i int, step Step, fixes []command.F
 				r.confirmed = map[int]consent{}
 			}
 			r.confirmed[i] = p.consent
-			return Preview{Step: i, Text: p.output.String()}
+			return Preview{Step: i, Text: p.whole.String(), Shown: p.shown, Printed: p.printed.String()}
 		}
 	}
 	return Preview{Step: i, IsUnneeded: true}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // An Operator follows a plan while it runs.
@@ -36,8 +35,6 @@ type Runner struct {
 	Cluster func() Cluster
 	// Unlock, if set, is called when a plan or its undo has ended. The steps hold the cluster's lock until then.
 	Unlock func()
-	// Brief previews a change only once if several nodes get it.
-	Brief bool
 	// ContinueUnverified goes on to other nodes after an edit that was not verified, without a question.
 	ContinueUnverified bool
 
@@ -46,8 +43,6 @@ type Runner struct {
 	written   consent
 	// unseen has the indexes of the steps whose change the preview has not shown.
 	unseen map[int]bool
-	// shown has the previews of the nodes so far, if the runner is brief.
-	shown []txn.Shown
 }
 
 // A StepError says why a plan has stopped at a step.
@@ -116,7 +111,7 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 // isDown reports whether a step edits only what does not work. It then has no working replica to break.
 func (r *Runner) isDown(ctx context.Context, step Step) (isDown bool) {
 	p := &previewer{consent: consent{}}
-	_, err := r.Engine(ctx, Call{Fix: step.Next(), DryRun: true, Stdout: &p.output, Operator: p, OnOutage: func() { isDown = true }})
+	_, err := r.Engine(ctx, Call{Fix: step.Next(), DryRun: true, Stdout: p, Operator: p, OnOutage: func() { isDown = true }})
 	return isDown && err == nil
 }
 

@@ -24,6 +24,9 @@ type Console struct {
 	Name    string                                   // "ktriage" or "kubectl ktriage"
 	Renamer func(text string, keep ...string) string // nil if Name is "ktriage"
 
+	// PassingTo, if set, gets the notes of [Console.Passing] in place of standard error.
+	PassingTo io.Writer
+
 	// Relayed says that another ktriage, of any release, reads standard error. It expects errors in the form of notes.
 	Relayed bool
 	// Cluster, if set, names the cluster that a confirmation is about.
@@ -44,6 +47,15 @@ func (c *Console) Rename(text string, keep ...string) string {
 // Note writes a message to standard error.
 func (c *Console) Note(format string, args ...any) {
 	c.replaceProgress(notePrefix + c.printable(fmt.Sprintf(format, args...)) + "\n")
+}
+
+// Passing writes a note that matters only while the work is under way.
+func (c *Console) Passing(format string, args ...any) {
+	if c.PassingTo == nil {
+		c.Note(format, args...)
+		return
+	}
+	fmt.Fprintln(c.PassingTo, notePrefix+c.printable(fmt.Sprintf(format, args...)))
 }
 
 // PrintError writes why a command failed, and then what to try. The hint may be empty. Neither is wrapped, since

@@ -123,7 +123,7 @@ func testKilledPlan(t *testing.T, lab *kubeadm.Lab) {
 	ctx, m := t.Context(), lab.Workstation
 	breakAdmission(t, m)
 	wantSame := remember(t, m, webhookContent)
-	plan := printedPlan(t, m) + " --yes --sampling-window 1s"
+	plan := printedPlan(t, m) + " --yes --sampling-window 1s -v" // names the stages of each edit
 	kill := func(step int, stage string) string {
 		typed(t, m, fmt.Sprintf(`mkfifo /tmp/notes; %s 2>/tmp/notes & grep -m1 -e '-%d: %s: ' /tmp/notes && kill -KILL $!; wait; rm /tmp/notes`, plan, step, stage), 0)
 		found := planID.FindStringSubmatch(typed(t, m, "ktriage fix undo --list", 0))

@@ -4,14 +4,11 @@ package fixview
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
-	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -24,11 +21,29 @@ func Headline(s *layout.Screen, rep *report.Report, p report.Problem) {
 	part.Headline(s, p.Status, answer.OfProblem(rep, p, answer.Brief).Headline)
 }
 
-// Cause adds the rows that explain a problem.
-func Cause(s *layout.Screen, rep *report.Report, p report.Problem) {
+// Cause adds the rows that explain a problem. Unless it is verbose, it has only the evidence that decides.
+func Cause(s *layout.Screen, rep *report.Report, p report.Problem, verbose bool) {
 	rows := answer.OfProblem(rep, p, answer.Brief).Rows
+	if !verbose {
+		keepDecisive(rows)
+	}
 	for _, topic := range answer.Paragraphs[0] {
 		part.Row(s, topic.Label(), rows[topic]...)
+	}
+}
+
+// keepDecisive keeps the first change, and the evidence that no screen leaves out, such as a quoted error or a caveat.
+// If that leaves nothing to bear the cause out, it keeps the first evidence that supports it.
+func keepDecisive(rows answer.Rows) {
+	rows[answer.Changed] = rows[answer.Changed][:min(1, len(rows[answer.Changed]))]
+	evidence := rows[answer.Evidence]
+	isOptional := func(line answer.Line) bool { return line.Priority != report.Required }
+	rows[answer.Evidence] = slices.DeleteFunc(slices.Clone(evidence), isOptional)
+	if len(rows[answer.Evidence])+len(rows[answer.Changed])+len(rows[answer.Time]) > 0 {
+		return
+	}
+	if i := slices.IndexFunc(evidence, func(line answer.Line) bool { return line.Priority == report.Supporting }); i >= 0 {
+		rows[answer.Evidence] = evidence[i : i+1]
 	}
 }
 
@@ -83,64 +98,23 @@ func ByHand(s *layout.Screen, label string, steps []report.Remedy) {
 	part.Row(s, label, lines...)
 }
 
-// A Step is one of a plan, with its number from 1.
-type Step struct {
-	Number int
-	report.Remedy
-}
-
-// Plan sums up steps, and names those that cannot be undone. total is the number of steps in the whole plan.
-func Plan(s *layout.Screen, steps []Step, total int) {
-	var lines []answer.Line
-	var final []string
-	for _, step := range steps {
-		line := lineOf(step.Remedy)
-		if total > 1 {
-			line.Number = step.Number
-		}
-		lines = append(lines, line)
-		if step.Undo == "" {
-			final = append(final, strconv.Itoa(step.Number))
-		}
-	}
-	part.Row(s, "Plan", lines...)
-	isJournaled := func(step Step) bool { return step.Undo == effect.Journal }
-	switch {
-	case len(final) == len(steps):
-		s.Row("Undo", "This cannot be undone.")
-	case len(final) > 0:
-		s.Row("Undo", noun(len(final))+" "+phrase.And(final)+" cannot be undone.")
-	case slices.ContainsFunc(steps, isJournaled):
-		s.Row("Undo", "What the plan edits is saved first, and can be restored.")
-	}
-}
-
-func noun(steps int) string {
-	if steps == 1 {
-		return "Step"
-	}
-	return "Steps"
-}
-
-// Output adds what a command has printed, below a lead.
-func Output(s *layout.Screen, lead, text string) {
-	for line := range strings.Lines(text) {
-		s.Raw(lead + s.Paint(layout.Plain, strings.TrimSuffix(line, "\n")))
-	}
-}
-
 // Counter is the lead of a step that runs, such as "  1/3  ".
 func Counter(number, total int) string { return fmt.Sprintf("  %d/%d  ", number, total) }
 
-// Trial says what ktriage writes after a plan, in order to test it.
-func Trial(s *layout.Screen, x proof.Proof, namespace string) {
-	switch stages := x.Stages(); {
-	case slices.Contains(stages, canary.Deployed):
-		s.Row("Test", "Afterwards, ktriage creates and deletes a small pod in namespace "+namespace+".")
-	case slices.Contains(stages, canary.Written):
-		s.Row("Test", "Afterwards, ktriage creates and deletes a ConfigMap in namespace "+namespace+".")
-	default:
-		s.Row("Test", "Afterwards, ktriage requests a token in namespace "+namespace+".")
+// Tests says what ktriage writes in order to test a repair: the objects of its edits' tests, and those of the stages of
+// its proof's canary, which runs in a namespace.
+func Tests(s *layout.Screen, ofEdits canary.Footprint, stages []canary.Stage, namespace string) {
+	objects := canary.FootprintOf(namespace, stages)
+	objects.Add(ofEdits)
+	var actions []string
+	if len(objects) > 0 {
+		actions = append(actions, "creates and deletes "+objects.String())
+	}
+	if slices.Contains(stages, canary.Issued) {
+		actions = append(actions, "requests a token in namespace "+namespace)
+	}
+	if len(actions) > 0 {
+		s.Row("Test", "ktriage "+strings.Join(actions, ", and ")+".")
 	}
 }
 
@@ -172,6 +146,6 @@ func Verdict(s *layout.Screen, x proof.Proof, r proof.Result, after *report.Repo
 	}
 	s.Row("Evidence", sentences...)
 	if r.Remaining != nil {
-		Cause(s, after, *r.Remaining)
+		Cause(s, after, *r.Remaining, verbose)
 	}
 }

@@ -64,22 +64,6 @@ func Text(s *layout.Screen, conn command.Connection, p *remediate.Plan, verbose 
 	return s.String()
 }
 
-// Brief renders a plan as one step of a repair: its notes, and each action with its effect. One that loses something also has its reason.
-func Brief(s *layout.Screen, conn command.Connection, p *remediate.Plan) string {
-	p = connected(conn, p)
-	for _, note := range p.Notes {
-		pasteable(s, "", plainText(note), p.State)
-	}
-	for i, step := range p.Steps {
-		pasteable(s, "- ", step.Describe()+": "+effect(step, p.Steps[:i], false), p.State)
-		if !slices.Contains(needNoUndo, step.Action.Kind) {
-			pasteable(s, "  Why: ", plainText(step.Why), p.State)
-			pasteable(s, "  Undo: ", step.Undo, p.State)
-		}
-	}
-	return s.String()
-}
-
 // needNoUndo lists the steps that lose neither data nor a setting.
 var needNoUndo = []remediate.Kind{
 	remediate.Snapshot, remediate.Defragment, remediate.MoveLeader, remediate.Disarm, remediate.VerifyWrite, remediate.HandOver,

@@ -30,6 +30,27 @@ func Progress(r remediate.Record, verbose bool) (state string, lines []string) {
 	return state, slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 
+// Results returns what a step has left or lost, such as the file of a snapshot, without the checks that have passed.
+func Results(r remediate.Record) (lines []string) {
+	if r.Event != remediate.Acted {
+		return nil
+	}
+	isVerified := r.Outcome[remediate.OutVerified] == remediate.Yes
+	for _, key := range slices.Sorted(maps.Keys(r.Outcome)) {
+		isPassedCheck := key == remediate.OutVerified && isVerified
+		if !isPassedCheck && !slices.Contains(routineOutcomes, key) {
+			lines = append(lines, outcome(key, r.Outcome[key], false))
+		}
+	}
+	if !isVerified {
+		lines = append(lines, r.SnapshotCheck())
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+}
+
+// routineOutcomes tell nothing that the operator has to act on after a repair.
+var routineOutcomes = []string{"revision", "through", "noted", remediate.OutDisarmed}
+
 func result(r remediate.Record) string {
 	if size := r.After["size"]; size > 0 && r.Kind == remediate.Defragment && r.Target != nil {
 		return fmt.Sprintf(": the database of %s is now %s", r.Target.Name, checks.Bytes(int64(size)))

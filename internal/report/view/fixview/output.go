@@ -1,0 +1,138 @@
+package fixview
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/term"
+)
+
+// Output adds what a command has printed, as it is, below a lead.
+func Output(s *layout.Screen, lead, text string) {
+	for line := range strings.Lines(text) {
+		s.Raw(lead + s.Paint(layout.Plain, strings.TrimSuffix(line, "\n")))
+	}
+}
+
+// Abridged adds what a command has printed, beside a painted lead. Its clauses become sentences. A unified diff keeps every
+// changed line, and one unchanged line on each side. A command or an indented line is not wrapped.
+func Abridged(s *layout.Screen, lead, text string) {
+	for _, line := range abridge(text) {
+		item, isItem := strings.CutPrefix(line.text, "- ")
+		switch {
+		case line.role != prose, strings.HasPrefix(line.text, " "), strings.Contains(line.text, "ktriage fix "):
+			s.Raw(lead + s.Paint(layout.Plain, line.text))
+		case isItem:
+			s.Hang(lead+"- ", layout.Plain, item)
+		default:
+			s.Hang(lead, layout.Plain, layout.Sentence(line.text))
+		}
+		lead = term.Pad("", term.Columns(lead))
+	}
+}
+
+// A role says what a line of a command's output is.
+type role int
+
+const (
+	prose     role = iota
+	heading        // of the diff of one file or object
+	changed        // it is removed or added
+	unchanged      // also the mark for lines that are left out
+)
+
+type outputLine struct {
+	text string
+	role role
+}
+
+// abridge splits a text into lines, and shortens the unified diffs in it.
+func abridge(text string) (lines []outputLine) {
+	rest := splitLines(text)
+	for len(rest) > 0 {
+		if !startsDiff(rest) {
+			lines = append(lines, outputLine{rest[0], prose})
+			rest = rest[1:]
+			continue
+		}
+		end := 3
+		for end < len(rest) && continuesDiff(rest[end]) && !startsDiff(rest[end:]) {
+			end++
+		}
+		lines = append(lines, outputLine{diffHeading(rest[0], rest[1]), heading})
+		lines = append(lines, nearChanges(rest[3:end])...)
+		rest = rest[end:]
+	}
+	return lines
+}
+
+func splitLines(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
+}
+
+func startsDiff(lines []string) bool {
+	return len(lines) >= 3 && strings.HasPrefix(lines[0], "--- ") && strings.HasPrefix(lines[1], "+++ ") && strings.HasPrefix(lines[2], "@@ ")
+}
+
+func continuesDiff(line string) bool { return strings.ContainsAny(line[:1], " +-@") }
+
+func isChange(line string) bool { return strings.ContainsAny(line[:1], "+-") }
+
+// diffHeading takes the place of the two lines that name the old and the new file.
+func diffHeading(oldLine, newLine string) string {
+	oldName, newName := oldLine[len("--- "):], newLine[len("+++ "):]
+	switch {
+	case oldName == "/dev/null":
+		return "Creates " + strings.TrimSuffix(newName, " (server-side dry run)") + ":"
+	case newName == "/dev/null":
+		return "Deletes " + oldName + ":"
+	case newName == oldName, strings.HasPrefix(newName, oldName+" "):
+		return "In " + oldName + ":"
+	}
+	return "From " + oldName + " to " + newName + ":"
+}
+
+// nearChanges returns the changed lines of some hunks with their neighbours, and marks each gap between them.
+func nearChanges(hunks []string) (lines []outputLine) {
+	hasGap := false
+	for i, line := range hunks {
+		neighbourhood := hunks[max(0, i-1):min(len(hunks), i+2)]
+		if strings.HasPrefix(line, "@") || !slices.ContainsFunc(neighbourhood, isChange) {
+			hasGap = len(lines) > 0
+			continue
+		}
+		if hasGap {
+			lines = append(lines, outputLine{" …", unchanged})
+			hasGap = false
+		}
+		if isChange(line) {
+			lines = append(lines, outputLine{line, changed})
+		} else {
+			lines = append(lines, outputLine{line, unchanged})
+		}
+	}
+	return lines
+}
+
+// changedLines returns a preview without its unchanged lines, which differ from node to node.
+func changedLines(diff string) (text string) {
+	for _, line := range abridge(diff) {
+		if line.role != unchanged {
+			text += line.text + "\n"
+		}
+	}
+	return text
+}
+
+// paragraphs splits notes. The lines of a diff, and indented ones, belong to the note before them.
+func paragraphs(notes string) (all []string) {
+	for _, line := range splitLines(notes) {
+		if len(all) > 0 && continuesDiff(line) {
+			all[len(all)-1] += "\n" + line
+		} else {
+			all = append(all, line)
+		}
+	}
+	return all
+}
