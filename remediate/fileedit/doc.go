@@ -143,6 +143,7 @@
 //   - A limit must leave room for present use. That covers etcd's quota, memory limits, maxPods, podsPerCore, eviction
 //     thresholds and reserved resources. Allocatable memory must cover the pods' requests, and their working set plus
 //     25%.
+//   - etcd gets a higher quota only if its disk has room for the database to grow to that size.
 //   - A static pod's requests must fit in what the node has free, or the kubelet would evict other pods. A limit
 //     without a request counts as a request, so --set-limit keeps the old request when it raises a memory limit.
 //   - A kubelet setting that can reject or evict pods, such as topologyManagerPolicy, changes only if no pod has

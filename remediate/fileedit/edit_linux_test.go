@@ -31,6 +31,8 @@ const (
 )
 
 type rig struct {
+	freeBytes uint64 // on every disk
+	diskError error
 	*nodetest.Node
 	t          *testing.T
 	runner     txn.Runner
@@ -61,7 +63,7 @@ func newRig(t *testing.T) *rig {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
-	r := &rig{Node: n, t: t, at: map[string]func() error{}}
+	r := &rig{Node: n, t: t, freeBytes: 1 << 40, at: map[string]func() error{}}
 	r.runner = txn.Runner{
 		Console: console.Console{Stdout: &r.out, Stderr: stages{r}, Now: time.Now},
 		Journal: journal.Dir(filepath.Join(n.Root, journal.NodeDir)), Timeout: time.Minute,
@@ -87,6 +89,7 @@ func (r *rig) node() *Node {
 	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
 	n.kubeletStarted = r.kubeletStarted
+	n.freeBytes = func(context.Context, string) (uint64, error) { return r.freeBytes, r.diskError }
 	if r.stuckAfter > 0 {
 		n.stuckAfter = r.stuckAfter
 	}

@@ -58,18 +58,22 @@ func quantity(value string) float64 {
 
 func mebibytes(bytes float64) string { return fmt.Sprintf("%.2f MiB", bytes/(1<<20)) }
 
-func (m *manifestEdit) quotaLimit(from, to *content.Pod) []limitCheck {
-	quota := func(pod *content.Pod) float64 {
-		if bytes := quantity(setting(pod, "quota-backend-bytes")); bytes >= 0 {
-			return cmp.Or(bytes, quantity(setup.Unset(condition.Etcd, "quota-backend-bytes")))
-		}
-		return math.Inf(1)
+const quotaFlag = "quota-backend-bytes"
+
+// quotaOf returns the quota of an etcd pod in bytes. A negative value turns the quota off.
+func quotaOf(pod *content.Pod) float64 {
+	if bytes := quantity(setting(pod, quotaFlag)); bytes >= 0 {
+		return cmp.Or(bytes, quantity(setup.Unset(condition.Etcd, quotaFlag)))
 	}
+	return math.Inf(1)
+}
+
+func (m *manifestEdit) quotaLimit(from, to *content.Pod) []limitCheck {
 	// A value that etcd rejects was never in effect, so only a valid one can be raised.
-	_, rejection := strconv.ParseInt(cmp.Or(setting(from, "quota-backend-bytes"), "0"), 0, 64)
+	_, rejection := strconv.ParseInt(cmp.Or(setting(from, quotaFlag), "0"), 0, 64)
 	wasValid := rejection == nil
-	isUnchanged := setting(from, "quota-backend-bytes") == setting(to, "quota-backend-bytes")
-	if to.Role() != host.Etcd || isUnchanged || (wasValid && quota(to) >= quota(from)) {
+	isUnchanged := setting(from, quotaFlag) == setting(to, quotaFlag)
+	if to.Role() != host.Etcd || isUnchanged || (wasValid && quotaOf(to) >= quotaOf(from)) {
 		return nil
 	}
 	return []limitCheck{{"--quota-backend-bytes", func(context.Context) (string, error) {
@@ -78,12 +82,12 @@ func (m *manifestEdit) quotaLimit(from, to *content.Pod) []limitCheck {
 			return "", errors.New("the data directory is not on a hostPath volume")
 		}
 		db, err := os.Stat(m.node.resolve(file))
-		if err != nil || float64(db.Size()) < quota(to) {
+		if err != nil || float64(db.Size()) < quotaOf(to) {
 			return "", err
 		}
 		return fmt.Sprintf("the quota would be %s and the database file has %s, "+
 			"so etcd would raise NOSPACE and reject writes on all members",
-			mebibytes(quota(to)), mebibytes(float64(db.Size()))), nil
+			mebibytes(quotaOf(to)), mebibytes(float64(db.Size()))), nil
 	}}}
 }
 

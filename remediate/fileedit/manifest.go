@@ -26,6 +26,8 @@ type manifestEdit struct {
 	source  string // the copy that replaces a manifest which is missing or cannot be loaded
 	// usesData is set if the edit moves etcd from a directory in its container to one of the node.
 	usesData bool
+	// setsNewQuota is set if the edit sets etcd's quota, and is not a revert.
+	setsNewQuota bool
 
 	mirror       *restore.Mirror // of a manifest that is repaired; may be nil
 	rejectedFlag string          // on which the pod's container exited before the edit
@@ -44,6 +46,8 @@ func (m *manifestEdit) plan(ctx context.Context, f *edit.File) error {
 	case hasOp(f, edit.UseData):
 		return m.planUseData(ctx, f)
 	}
+	setsQuota := func(c edit.Change) bool { return c.Op == edit.SetFlag && c.Name == quotaFlag }
+	m.setsNewQuota = f.Revert == nil && slices.ContainsFunc(f.Changes, setsQuota)
 	return m.planChanges(ctx, f)
 }
 

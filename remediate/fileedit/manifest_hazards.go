@@ -101,6 +101,9 @@ func (m *manifestEdit) changesThroughMounts(d txn.Direction) (changes []setup.Ch
 
 // checkRestart refuses a new pod that loses something whichever setting changes.
 func (m *manifestEdit) checkRestart(ctx context.Context, d txn.Direction) error {
+	if err := m.checkRoomForQuota(ctx, d); err != nil {
+		return err
+	}
 	in := m.before[m.podName]
 	isRepair := d == txn.Forward && (!in.ok() || m.pod(txn.Back) == nil)
 	if isRepair && m.before.role(m.podName) == host.APIServer {

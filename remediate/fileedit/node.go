@@ -51,6 +51,7 @@ type Node struct {
 	systemctl    func(context.Context, ...string) (string, error)
 
 	unitJournal func(ctx context.Context, unit string) []byte
+	freeBytes   func(ctx context.Context, path string) (uint64, error)
 
 	hasRestartedStuckKubelet bool
 
@@ -66,6 +67,7 @@ func Inspect(root string) *Node {
 		steady:     10 * time.Second,
 		poll:       time.Second,
 		stuckAfter: stuckAfter,
+		freeBytes:  freeBytes,
 		lastValue:  store.lastValue,
 		value:      store.value,
 	}
