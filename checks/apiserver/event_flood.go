@@ -25,7 +25,7 @@ var EventFlood = &checks.Check{
 	Title:     "Events are a small share of all writes",
 	Doc:       eventFloodDoc,
 	Observes:  condition.WriteFlood,
-	Needs:     []collectors.Any{load.Attribution, apiserver.Requests},
+	Needs:     []collectors.Any{load.Attribution, load.Serving, apiserver.Requests},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "count a sample of 2000 Events by reason and source",

@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	_ "embed"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -83,11 +84,13 @@ func readyzCheckFailing(p *checks.Pass) {
 		v := p.Judge(t, status, "the server is not ready because %s", failed(h)).Note(role, "%s", note).Number("failed", float64(len(h.Failed))).
 			Saw(apiserver.Readyz, "failed", checks.List(h.Failed, 10), "none", "kube-apiserver: /readyz").
 			SawAmount(apiserver.Readyz, "passed", countWithNoun(len(h.Passed), "check"), checks.NoLimit, "")
+		if slices.Contains(h.Failed, "etcd") || slices.Contains(h.Failed, "etcd-readiness") {
+			v.OnlyRemedy(checkEtcd, findFailedCheck)
+		} else if len(h.Failed) > 0 {
+			v.OnlyRemedy(findFailedCheck)
+		}
 		for _, f := range h.Failed[:min(n, 10, len(h.Failed))] {
 			v.With(condition.HealthCheck, f)
-			if f == "etcd" || f == "etcd-readiness" {
-				v.OnlyRemedy(checkEtcd, findFailedCheck)
-			}
 		}
 	}
 }

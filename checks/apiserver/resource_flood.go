@@ -27,7 +27,7 @@ var ResourceFlood = &checks.Check{
 	Title:     "no operator dominates the writes",
 	Doc:       resourceFloodDoc,
 	Observes:  condition.WriteFlood,
-	Needs:     []collectors.Any{load.Attribution, apiserver.Requests, apiserver.ObjectCounts},
+	Needs:     []collectors.Any{load.Attribution, load.Serving, apiserver.Requests, apiserver.ObjectCounts},
 	Remedies: []checks.Remedy{
 		{
 			Title:   "count a sample of 500 objects by the client that wrote them",

@@ -35,7 +35,7 @@ var BackendCommitSlow = &checks.Check{
 			Title:  "defragment one member at a time, followers first",
 			Action: command.Recipe(edit.Defragment),
 			Risk:   checks.Disruptive,
-			If:     "fragmented",
+			When:   effect.Fragmented,
 			Effect: effect.MaintainStore,
 		},
 	},

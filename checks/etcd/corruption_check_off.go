@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/version"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -23,30 +25,54 @@ var CorruptionCheckOff = &checks.Check{
 	Title:     "etcd's corruption checks are enabled",
 	Doc:       corruptionCheckOffDoc,
 	Observes:  condition.Hazard,
-	Needs:     []collectors.Any{etcd.CommandLines, etcd.Members},
-	Remedies: []checks.Remedy{
-		{
-			Title:   "enable corruption checks",
-			Command: "{flags etcd --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true}",
-			Risk:    checks.Disruptive,
-			Where:   effect.EachEtcdNode,
-			If:      "etcd is 3.6 or later",
-		},
-		{
-			Title:   "enable corruption checks with the experimental flags",
-			Command: "{flags etcd --experimental-initial-corrupt-check=true --experimental-compact-hash-check-enabled=true}",
-			Risk:    checks.Disruptive,
-			Where:   effect.EachEtcdNode,
-			If:      "etcd is 3.5.5 to 3.5.x",
-		},
-	},
-	Run: corruptionCheckOff,
+	Needs:     []collectors.Any{etcd.CommandLines, etcd.Members, etcd.Versions},
+	Remedies:  []checks.Remedy{enableByGates, enableByFlags},
+	Run:       corruptionCheckOff,
+}
+
+var (
+	enableByGates = checks.Remedy{
+		Title:   "enable corruption checks",
+		Command: "{flags etcd --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true}",
+		Risk:    checks.Disruptive,
+		Where:   effect.EachEtcdNode,
+		If:      "etcd is 3.6 or later",
+	}
+	enableByFlags = checks.Remedy{
+		Title:   "enable corruption checks with the experimental flags",
+		Command: "{flags etcd --experimental-initial-corrupt-check=true --experimental-compact-hash-check-enabled=true}",
+		Risk:    checks.Disruptive,
+		Where:   effect.EachEtcdNode,
+		If:      "etcd is 3.5.5 to 3.5.x",
+	}
+)
+
+// enableFor returns the remedy that all members support, if their versions show that.
+func enableFor(members []collectors.Answer[etcd.Running]) (_ checks.Remedy, isKnown bool) {
+	withGates, withFlags := 0, 0
+	for _, m := range members {
+		switch v, err := version.ParseGeneric(m.Value.Version); {
+		case err != nil:
+		case v.AtLeast(version.MajorMinor(3, 6)):
+			withGates++
+		case v.AtLeast(version.MajorMinor(3, 5).WithPatch(5)):
+			withFlags++
+		}
+	}
+	r := enableByGates
+	if withGates == 0 {
+		r = enableByFlags
+	}
+	r.If = ""
+	return r, len(members) > 0 && max(withGates, withFlags) == len(members)
 }
 
 const corruptionSource = "etcd documentation, data corruption: enable both checks"
 
 func corruptionCheckOff(p *checks.Pass) {
 	members, gap := checks.One(p, etcd.Members)
+	versions, _ := checks.All(p, etcd.Versions) // without them, each remedy names its versions
+	enable, isKnown := enableFor(versions)
 	for m, f := range checks.Each(p, etcd.CommandLines) {
 		if gap == nil && !members.Loose && len(members.Members) == 1 {
 			p.Nothing(m, "there is no other member to compare its data with")
@@ -63,7 +89,10 @@ func corruptionCheckOff(p *checks.Pass) {
 		case running:
 			words = "only the periodic corruption check is enabled"
 		}
-		p.Judge(m, s, "%s", words).Saw(etcd.CommandLines, "checks", state(start)+" at its start, "+state(running)+" while running", "on", corruptionSource)
+		v := p.Judge(m, s, "%s", words).Saw(etcd.CommandLines, "checks", state(start)+" at its start, "+state(running)+" while running", "on", corruptionSource)
+		if isKnown && s != checks.OK {
+			v.OnlyRemedy(enable)
+		}
 	}
 }
 

@@ -31,7 +31,7 @@ var DBSizeDivergence = &checks.Check{
 			Title:  "defragment the members; each member blocks requests while it is defragmented",
 			Action: command.Recipe(edit.Defragment),
 			Risk:   checks.Disruptive,
-			If:     "the members differ only in free space",
+			When:   effect.Fragmented,
 			Effect: effect.MaintainStore,
 		},
 	},

@@ -228,7 +228,7 @@ func (d filling) raiseQuota() []checks.Remedy {
 	}
 	raise := checks.Remedy{
 		Title: "raise etcd's quota to " + checks.Bytes(quota),
-		If:    "each member's disk has " + checks.Bytes(quota-d.Size) + " free, by which the database can then grow",
+		When:  effect.RoomForQuota,
 		Risk:  checks.Disruptive, Where: effect.EachEtcdNode, Effect: effect.RestartMember,
 		Cost: effect.Cost{Restarts: "each etcd member in turn"},
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -95,6 +96,38 @@ func TestARunningBackupDoesNotReplaceTheEditedManifest(t *testing.T) {
 		n := host.Node{Manifests: []host.Manifest{original, tt.running}, Processes: []host.Process{{Role: host.APIServer, Args: tt.running.Args}}}
 		if _, got := edits(t, ManifestDuplicate, n, host.Files{}); len(got) != 2 || !strings.HasSuffix(got[0], tt.want) {
 			t.Errorf("%s: got %q, want %q first", name, got, tt.want)
+		}
+	}
+}
+
+func TestABackupThatOnlyHidesAnEditIsRemovedWithoutAQuestion(t *testing.T) {
+	copied := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	file := func(name string, modified time.Time, flags ...string) host.Manifest {
+		return host.Manifest{
+			Path: "/etc/kubernetes/manifests/" + name, Role: host.APIServer, Pod: "kube-apiserver", Modified: modified,
+			Args: append([]string{"kube-apiserver"}, flags...),
+		}
+	}
+	later, running := copied.Add(time.Hour), file("kube-apiserver.bak", copied)
+	otherImage := file("kube-apiserver.yaml", later, "--v=2")
+	otherImage.Image = "kube-apiserver:v1.35.0"
+	for name, tt := range map[string]struct {
+		original  host.Manifest
+		isDecided bool
+	}{
+		"a later edit of a flag":     {file("kube-apiserver.yaml", later, "--v=2"), true},
+		"the copy is newer":          {file("kube-apiserver.yaml", copied.Add(-time.Hour), "--v=2"), false},
+		"the time is unknown":        {file("kube-apiserver.yaml", time.Time{}, "--v=2"), false},
+		"the flag selects the data":  {file("kube-apiserver.yaml", later, "--etcd-prefix=/other"), false},
+		"the image is different too": {otherImage, false},
+	} {
+		node, _ := json.Marshal(host.Node{
+			Name: "cp-1", Inits: true, Manifests: []host.Manifest{tt.original, running},
+			Processes: []host.Process{{Role: host.APIServer, Args: running.Args}},
+		})
+		first := checktest.Findings(t, fmt.Sprintf("base: node\n-- get host:/node --\n%s\n", node), ManifestDuplicate)[0].Remedies[0]
+		if (first.If == "") != tt.isDecided {
+			t.Errorf("%s: %q has the condition %q", name, first.Title, first.If)
 		}
 	}
 }

@@ -22,13 +22,16 @@ func remountData(m host.Manifest, dir string, isOnlyMember bool) []checks.Remedy
 		}}
 	}
 	use := func(data, change string, does effect.Kind) checks.Remedy {
-		return checks.Remedy{
+		r := checks.Remedy{
 			Title:  fmt.Sprintf("start etcd on the data in %s: %s", data, change),
-			If:     "this is the only control-plane node, and " + data + " has the data that the cluster is to use",
 			Action: &edit.File{Kind: edit.Manifest, Name: m.Pod, Changes: []edit.Change{{Op: edit.UseData, Name: data}}, SingleMember: true},
 			Risk:   checks.Dangerous, Where: effect.Node, Effect: does,
 			Cost: effect.Cost{GivesUp: "what was written to the empty database"},
 		}
+		if dir != volume.Host {
+			r.If = data + " has the data that the cluster is to use"
+		}
+		return r
 	}
 	remedies := []checks.Remedy{use(volume.Host, "set --data-dir="+volume.Inside, effect.EditManifest)}
 	switch {

@@ -44,3 +44,11 @@ func TestATemporaryDirectoryMustBeMovedFirst(t *testing.T) {
 		t.Errorf("got %+v", last)
 	}
 }
+
+func TestOnlyAChoiceOfDataDirectoriesIsAQuestion(t *testing.T) {
+	for dir, want := range map[string]string{"/earlier": "", "/restored": "/earlier has the data that the cluster is to use"} {
+		if got := remountData(unmountedManifest(dir, "/earlier"), dir, true)[0].If; got != want {
+			t.Errorf("--data-dir=%s: got %q, want %q", dir, got, want)
+		}
+	}
+}

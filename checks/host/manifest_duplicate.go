@@ -91,6 +91,9 @@ func reportDuplicates(p *checks.Pass, n host.Node, ms []host.Manifest) {
 			remedies = []checks.Remedy{keep} // ktriage fix does not move a running etcd to other data
 		case hasWhatMustStay(running, original), running.Modified.After(original.Modified) && !hasWhatMustStay(original, running):
 			remedies = []checks.Remedy{keep, discard}
+		case len(ms) == 2 && onlyHidesEdits(running, original):
+			discard.If = ""
+			remedies = []checks.Remedy{discard, keep}
 		default: // the copy is usually a backup, which hides the edits and upgrades of the original
 			remedies = []checks.Remedy{discard, keep}
 		}
@@ -141,6 +144,15 @@ func isSafeToDrop(copied, original host.Manifest, flag string) bool {
 	name := strings.TrimPrefix(flag, "--")
 	back := setup.Change{Setting: flag, From: cmdline.Values(copied.Args)[name], To: cmdline.Values(original.Args)[name]}
 	return setup.IsSafeToRevert(condition.Program(original.Role), back)
+}
+
+// onlyHidesEdits reports whether the original was edited after a copy was made, and only in flags that nothing depends on.
+func onlyHidesEdits(copied, original host.Manifest) bool {
+	needsDecision := func(difference string) bool {
+		return !strings.HasPrefix(difference, "--") || !isSafeToDrop(copied, original, difference)
+	}
+	isOlder := !copied.Modified.IsZero() && original.Modified.After(copied.Modified)
+	return isOlder && !hasWhatMustStay(copied, original) && !slices.ContainsFunc(differences(original, copied), needsDecision)
 }
 
 // hasWhatMustStay reports whether a copy has a newer image than the original, a protection, or a value on which data may depend.

@@ -59,7 +59,7 @@ func shorten(p *checks.Pass, e *leases.Elected, l leases.Lease) checks.Remedy {
 		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "the present holder's claim on the Lease"},
 	}
 	if _, isReplaced := restarted(p, l); !isReplaced {
-		r.Unless = "the holder still runs elsewhere, and is meant to renew it so rarely"
+		r.When = effect.HolderIdle
 	}
 	if command.Usable(l.Namespace) && command.Usable(l.Name) {
 		change := edit.Change{Op: edit.Set, Name: "spec.leaseDurationSeconds", Value: fmt.Sprint(int(duration.Seconds()))}

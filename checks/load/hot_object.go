@@ -61,7 +61,7 @@ func findHotObjects(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 			saw(p, v, "writes", checks.RateOf(rate), hotRate)
 		}
 		project(v, s.Database, writtenBy(s, r, c))
-		blame(v, s, r, c, load.WriteVerbs...)
+		blame(p, v, s, r, c, load.WriteVerbs...)
 		showManagers(v, r, ref)
 		if found++; found == maxObjects {
 			break
@@ -103,7 +103,7 @@ func findUnwatchedHotObject(p *checks.Pass, s *load.Survey, r *load.Resource) bo
 		objectRef(r.Name, ref), rate, volume(size, false, rate), culprit.After("by", s, c)).About(objectRef(r.Name, ref)).Flag(condition.Inferred)
 	saw(p, v, "updates of "+r.Name, checks.RateOf(rate), hotRate)
 	project(v, s.Database, size*rate)
-	blame(v, s, r, c, load.WriteVerbs...)
+	blame(p, v, s, r, c, load.WriteVerbs...)
 	showManagers(v, r, ref)
 	return true
 }

@@ -23,7 +23,7 @@ const (
 )
 
 var (
-	needs    = []collectors.Any{load.Attribution}
+	needs    = []collectors.Any{load.Attribution, load.Serving}
 	remedies = []checks.Remedy{{
 		Title: "measure for longer, and list the top writers and readers", Command: "ktriage load --window 15s", Risk: checks.ReadOnly,
 	}}
@@ -142,8 +142,8 @@ func showManagers(v *checks.Verdict, r *load.Resource, o sample.Ref) {
 }
 
 // blame names the client. Once it is known, the step that looks for it is left out.
-func blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
-	culprit.Blame(v, s, r, c, verbs...)
+func blame(p *checks.Pass, v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
+	culprit.Blame(p, v, s, r, c, verbs...)
 	v.OwnRemediesOnly = v.OwnRemediesOnly || len(v.Remedies) > 0 && !slices.Contains(v.Marks, string(condition.Inferred))
 }
 

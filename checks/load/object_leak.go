@@ -99,5 +99,5 @@ func reportLeak(p *checks.Pass, s *load.Survey, r *load.Resource, f sample.Famil
 	saw(p, v, "objects", count, leakCount)
 	size, _ := r.Size(sample.Ref{})
 	project(v, s.Database, size*growth)
-	blame(v, s, r, c, "create")
+	blame(p, v, s, r, c, "create")
 }

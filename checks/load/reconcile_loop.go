@@ -104,14 +104,14 @@ func findObjectLoop(p *checks.Pass, s *load.Survey, r *load.Resource, o sample.O
 		if deleter.User != "" && deleter.User != c.User {
 			culprit.Inspect(v, s, deleter)
 		}
-		blame(v, s, r, c, "create")
+		blame(p, v, s, r, c, "create")
 	case writes < 2:
 		return false
 	// A workload's status follows its pods.
 	case kind == statusLoop && (r.Rate(writes) >= p.At(loopRate) && !s.PodsChurn(o.Namespace) || size*r.Rate(writes) >= largeBytes):
 		v = p.Warn(t, "reconcile loop: the status of %s is rewritten %.1f times per second%s %s",
 			objectRef(r.Name, o.Ref), r.Rate(writes), volume(size, measured, r.Rate(writes)), culprit.After("by", s, c))
-		blame(v, s, r, c, load.WriteVerbs...)
+		blame(p, v, s, r, c, load.WriteVerbs...)
 	default:
 		return false
 	}
@@ -145,7 +145,7 @@ func findFutileWrites(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	saw(p, v, "writes without a change", checks.RateOf(r.Futile()), loopRate)
 	v.SawAmount(load.Attribution, "request bodies",
 		checks.BytesOf(r.During.RequestBytes).As("%s/s", bytes(r.During.RequestBytes)), checks.NoLimit, "")
-	blame(v, s, r, c, load.WriteVerbs...)
+	blame(p, v, s, r, c, load.WriteVerbs...)
 	return true
 }
 
@@ -173,6 +173,6 @@ func findSweep(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		About(resourceRef(r)).Note(checks.NoteReason, "one of the objects is %s", objects[0].Ref)
 	saw(p, v, "repeated writes", checks.RateOf(rate), sweepRate)
 	project(v, s.Database, written)
-	blame(v, s, r, c, load.WriteVerbs...)
+	blame(p, v, s, r, c, load.WriteVerbs...)
 	return true
 }

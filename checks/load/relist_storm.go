@@ -90,7 +90,7 @@ func findRelistStorm(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 	if r.During.RejectedLists > 0 {
 		v.With(condition.Level, c.Level)
 	}
-	blame(v, s, r, c, verb)
+	blame(p, v, s, r, c, verb)
 	if read*share >= dominantBytes && !s.Dominates(c) {
 		v.Flag(condition.Dominant)
 	}

@@ -57,6 +57,6 @@ func findWatchLeak(p *checks.Pass, s *load.Survey, r *load.Resource) bool {
 		v.Saw(load.Attribution, "busy enough to be the client", checks.List(candidates, 5), "", "").
 			Note(checks.NoteReason, "the request rates suggest that the client is among %s", checks.List(candidates, 5))
 	}
-	blame(v, s, r, c, "watch")
+	blame(p, v, s, r, c, "watch")
 	return true
 }

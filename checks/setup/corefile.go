@@ -107,6 +107,7 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 		d = f.differs(want.name, "has %q%s", strings.TrimSpace(p.Name+" "+p.Args), f.whereas(fmt.Sprintf("%q", good))).withValues(want.args, p.Args)
 		d.block = c.Options(p)
 		d.Needed = want.name == "kubernetes" && p.Args != "" && !slices.Contains(strings.Fields(p.Args), domain)
+		d.isNeverMeant = d.Needed && slices.ContainsFunc(strings.Fields(p.Args), func(zone string) bool { return isTypoOf(zone, domain) })
 		d.fix = fileFix{change: edit.Change{Op: edit.SetPlugin, Name: want.name, Value: want.args}, title: fmt.Sprintf("restore the line %q", good)}
 	default:
 		return
@@ -122,6 +123,15 @@ func (f file) comparePlugin(c addonfile.Corefile, want defaultPlugin, all []defa
 	if want.minor {
 		d.Serves = nil
 	}
+}
+
+// isTypoOf reports whether a zone is a mistyped domain. A suffix as in cluster2.local is how clusters are told apart.
+func isTypoOf(zone, domain string) bool {
+	name, rest, _ := strings.Cut(domain, ".")
+	ownName, ownRest, _ := strings.Cut(zone, ".")
+	stem := strings.TrimRight(name, "0123456789")
+	isOfOtherCluster := ownRest == rest && strings.HasPrefix(ownName, stem)
+	return spelling.Distance(zone, domain) == 1 && !isOfOtherCluster
 }
 
 // forwardsToItself reports whether a plugin sends queries to port 53 of its own pod, or to the DNS Service.

@@ -24,6 +24,9 @@ func TestOnlyTheOperatorKnowsWhyAFunctionWasSwitchedOff(t *testing.T) {
 	}{
 		{AddonDefaults, "targetPort: 53", "targetPort: 54", "service/kube-dns/targetPort", true},
 		{AddonDefaults, "replicas: 2", "replicas: 0", "deployment/coredns/replicas", false},
+		{AddonDefaults, "kubernetes cluster.local", "kubernetes clutser.local", "configmap/coredns/kubernetes", true},
+		{AddonDefaults, "kubernetes cluster.local", "kubernetes cluster2.local", "configmap/coredns/kubernetes", false},
+		{AddonDefaults, "kubernetes cluster.local", "kubernetes prod.example", "configmap/coredns/kubernetes", false},
 		{RBACDefaults, role("system:controller:job-controller"), role("other"), "clusterrole/system:controller:job-controller", true},
 		{RBACDefaults, role("system:controller:namespace-controller"), role("other"), "clusterrole/system:controller:namespace-controller", false},
 		{RBACDefaults, role("system:discovery"), role("other"), "clusterrole/system:discovery", false},

@@ -29,17 +29,25 @@ var APIServiceUnavailable = &checks.Check{
 	Title:     "every APIService is available",
 	Doc:       apiServiceUnavailableDoc,
 	Observes:  condition.APIServiceDown,
-	Needs:     append([]collectors.Any{webhooks.Extensions, webhooks.Backends, webhooks.Uninstalled, cluster.Clock}, configNeeds...),
+	Needs:     append([]collectors.Any{webhooks.Extensions, webhooks.Backends, webhooks.Uninstalled, webhooks.StillInstalled, cluster.Clock}, configNeeds...),
 	Remedies: []checks.Remedy{
-		{
-			Title:   "show the APIService's Service and conditions",
-			Command: "kubectl get {kind} {obj} -o yaml",
-			Risk:    checks.ReadOnly,
-		},
+		showExtension,
 		restoreExtension,
 		removeExtension,
 	},
 	Run: apiServiceUnavailable,
+}
+
+var showExtension = checks.Remedy{
+	Title:   "show the APIService's Service and conditions",
+	Command: "kubectl get {kind} {obj} -o yaml",
+	Risk:    checks.ReadOnly,
+}
+
+var findExtensionBackend = checks.Remedy{
+	Title:   "find out why the APIService's backend is not running",
+	Command: "kubectl -n {service-ns} get deployments,pods",
+	Risk:    checks.ReadOnly,
 }
 
 var removeExtension = checks.Remedy{
@@ -93,14 +101,12 @@ func apiServiceUnavailable(p *checks.Pass) {
 				WithEffect("discovery is incomplete and namespace deletion is blocked").Note(checks.NoteDetail, "%s", besides(e.Group))
 			if isUninstalled(p, e.Service, e.Owner) {
 				removeLeftovers(p, v, e.Service, restoreExtension)
+			} else if isInstalled(p, e.Service) {
+				repairInstalled(v, e)
 			} else if e.Reason == "ServiceNotFound" { // a backend that only fails keeps its Service
 				v.OnlyRemedy(removeExtension, restoreExtension)
 			} else if cause != e.Reason {
-				v.Remedy(checks.Remedy{
-					Title:   "find out why the APIService's backend is not running",
-					Command: "kubectl -n {service-ns} get deployments,pods",
-					Risk:    checks.ReadOnly,
-				}, restoreExtension)
+				v.Remedy(findExtensionBackend, restoreExtension)
 			}
 			timeline.Grace{Age: age, Undated: e.Undated, Wait: settles, Futile: slices.Contains(definite, e.Reason)}.Apply(v)
 		}
@@ -112,6 +118,29 @@ func apiServiceUnavailable(p *checks.Pass) {
 		}
 		v.About(apiServiceRef(e.Name)).Saw(webhooks.Extensions, "Available", e.Message, "", "").With(condition.Group, e.Group).
 			With(condition.GroupVersion, e.GroupVersion()).With(condition.Service, e.Service.ID())
+	}
+}
+
+// isInstalled reports whether the run saw the backend of a Service: its endpoints, or a workload of its name.
+func isInstalled(p *checks.Pass, s webhooks.Service) bool {
+	backends, _ := checks.One(p, webhooks.Backends) // without these, the steps keep their conditions
+	installed, _ := checks.One(p, webhooks.StillInstalled)
+	backend := backends[s.ID()]
+	return (backend.Exists && backend.Ready+backend.NotReady > 0) || slices.Contains(installed, s.ID())
+}
+
+// repairInstalled gives a finding the remedies for a backend that is still installed. They leave out the APIService's removal.
+func repairInstalled(v *checks.Verdict, e webhooks.Extension) {
+	restore := restoreExtension
+	restore.If = ""
+	switch e.Reason {
+	case "ServiceNotFound":
+		restore.Title = "create Service " + e.Service.ID() + " again, from the manifest or chart of the workload of that name"
+		v.OnlyRemedy(restore)
+	case "MissingEndpoints":
+		v.OnlyRemedy(findExtensionBackend, restore, showExtension)
+	default:
+		v.OnlyRemedy(showExtension, restore)
 	}
 }
 

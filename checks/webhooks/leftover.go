@@ -80,7 +80,9 @@ func removeWebhooks(c configuration, leftovers []hook) checks.Remedy {
 
 func removeAPIService(e webhooks.Extension) checks.Remedy {
 	action := &edit.Object{Resource: "apiservice", Name: e.Name, Owner: ownerAfterUninstall(e.Owner), Changes: []edit.Change{{Op: edit.Delete}}}
-	return removal("delete the leftover "+apiServiceRef(e.Name).String(), action, "the API "+e.GroupVersion())
+	r := removal("delete the leftover "+apiServiceRef(e.Name).String(), action, "the API "+e.GroupVersion())
+	r.If = "" // unlike a webhook, it protects nothing while its backend is gone
+	return r
 }
 
 // stopConversions adds the repair for CRDs whose conversion webhook was uninstalled. Deleting a CRD would delete its objects.

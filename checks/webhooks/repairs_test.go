@@ -174,3 +174,37 @@ func TestOnlyALeftoverConversionWebhookIsRemoved(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAPIServiceIsRemovedOnlyIfItsBackendIsGone(t *testing.T) {
+	const recipe = "fix apiservice-remove --objects {name} if the APIService's backend was uninstalled"
+	withoutWebhooks := func(deployment string) string {
+		return regexp.MustCompile(`metadata: \{name: guard\}\nwebhooks: .*\n`).ReplaceAllString(addOnWithoutService("kube-system", deployment, ""), "")
+	}
+	crashing := strings.NewReplacer(
+		"ServiceNotFound", "MissingEndpoints",
+		"%3Dguard --\n", "%3Dguard --\nmetadata: {name: guard, namespace: kube-system}\nspec: {ports: [{port: 443}]}\n",
+		"%29 --\n", "%29 --\nmetadata: {name: a, namespace: kube-system, labels: {kubernetes.io/service-name: guard}}\n"+
+			"endpoints: [{addresses: [10.0.0.1], conditions: {ready: false}}]\n",
+	).Replace(withoutWebhooks("coredns"))
+	for name, tt := range map[string]struct {
+		input string
+		want  []string
+	}{
+		"no workload is left":         {withoutWebhooks("coredns"), []string{"fix object apiservice/v1.guard.example.com --delete"}},
+		"its workload remains":        {withoutWebhooks("guard"), nil},
+		"its pods are not ready":      {crashing, nil},
+		"a similar workload remains":  {withoutWebhooks("guard-ui"), []string{recipe}},
+		"the workloads were not read": {strings.ReplaceAll(withoutWebhooks("coredns"), "kube-system/deployments", "other/deployments"), []string{recipe}},
+	} {
+		f := checktest.Findings(t, tt.input, APIServiceUnavailable)[0]
+		var removals []string
+		for _, r := range f.Remedies {
+			if r.Action != nil {
+				removals = append(removals, strings.TrimSuffix(commandOf(r)+" if "+r.If, " if "))
+			}
+		}
+		if !f.OwnRemediesOnly || !slices.Equal(removals, tt.want) {
+			t.Errorf("%s: got %q, want only %q", name, removals, tt.want)
+		}
+	}
+}

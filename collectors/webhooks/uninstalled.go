@@ -68,6 +68,31 @@ var Uninstalled = &collectors.Fact[[]string]{
 	},
 }
 
+// StillInstalled lists the missing Services of webhooks and APIServices whose workload of the same name remains, as namespace/name.
+// It shares its lists with [Uninstalled].
+var StillInstalled = &collectors.Fact[[]string]{
+	ID:      "webhooks.still-installed",
+	Doc:     "the missing Services of webhooks and APIServices whose namespace has a workload of the same name",
+	Needs:   Uninstalled.Needs,
+	Partial: true,
+	Targets: Uninstalled.Targets,
+	Ask:     Uninstalled.Ask,
+	Fold: func(s *collectors.Snapshot, _ collectors.Target) collectors.Folder[[]string] {
+		missing := missingServices(s)
+		var ids []string
+		return collectors.Folder[[]string]{
+			Add: func(_ int, o objects.Object) {
+				for _, service := range missing {
+					if o.GetName() == service.Name && service.mayBeServedBy(o) && !slices.Contains(ids, service.ID()) {
+						ids = append(ids, service.ID())
+					}
+				}
+			},
+			Done: func([]collectors.Answered) ([]string, error) { return ids, nil },
+		}
+	},
+}
+
 // A missingService is the Service of a webhook or an APIService that does not exist.
 type missingService struct {
 	Service

@@ -9,12 +9,19 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
 // withIntentDecided removes the question whether a change was made on purpose, if the diagnosis shows that it cannot stay.
 // steps are the subject's own. The revert of any other change keeps its question.
 func (p planner) withIntentDecided(steps []advice.Step) []advice.Step {
-	if !p.subject.IsConfirmed || !cannotStay(p.subject.Finding, p.problem.Findings(), p.problem.Status()) {
+	change, effects, status := p.subject.Finding, p.problem.Findings(), p.problem.Status()
+	// A change without a rival is only a likely cause if its earlier value is assumed, as from a default.
+	isOnlySuspect := p.problem.Confidence == diagnose.Likely && len(p.problem.Candidates) == 0 && p.isPresent()
+	switch {
+	case p.subject.IsConfirmed && cannotStay(change, effects, status):
+	case (p.subject.IsConfirmed || isOnlySuspect) && status == checks.Critical && isNamedByError(change, effects):
+	default:
 		return steps
 	}
 	var decided []advice.Step
@@ -38,6 +45,17 @@ func cannotStay(change checks.Finding, effects []checks.Finding, status checks.S
 	return node != "" && slices.ContainsFunc(effects, func(f checks.Finding) bool {
 		stopped, at := diagnose.Locate(f)
 		return isStop(f) && at == node && slices.Equal(stopped, programs)
+	})
+}
+
+// isNamedByError reports whether a present error on the node of a changed setting points to that setting.
+func isNamedByError(change checks.Finding, effects []checks.Finding) bool {
+	suspect, isSuspect := setup.SuspectOf(change)
+	_, node := diagnose.Locate(change)
+	return isSuspect && node != "" && slices.ContainsFunc(effects, func(f checks.Finding) bool {
+		_, at := diagnose.Locate(f)
+		isError := f.Change == nil && len(f.Quotes) > 0 && f.Status.Bad() && !f.Observation.Over()
+		return isError && at == node && setup.MentionsOf(f).Include(suspect)
 	})
 }
 

@@ -54,3 +54,35 @@ func TestAChangeThatCannotStayIsRevertedWithoutAQuestion(t *testing.T) {
 		}
 	}
 }
+
+func TestALikelyChangeIsRevertedWithoutAQuestionIfAnErrorNamesIt(t *testing.T) {
+	const named = `exec: "runc": executable file not found in $PATH`
+	for name, tt := range map[string]struct {
+		quote, node string
+		status      checks.Status
+		rivals      []diagnose.Candidate
+		isDecided   bool
+	}{
+		"the error names it":           {named, "cp-1", checks.Critical, nil, true},
+		"the error is about the disk":  {"no space left on device", "cp-1", checks.Critical, nil, false},
+		"the error is on another node": {named, "cp-2", checks.Critical, nil, false},
+		"there is no outage":           {named, "cp-1", checks.Warning, nil, false},
+		"another change could be it":   {named, "cp-1", checks.Critical, []diagnose.Candidate{{Kind: condition.ConfigChanged}}, false},
+	} {
+		on := func(node string, kind condition.Kind) checks.Finding {
+			f := checks.Finding{Status: tt.status}
+			f.Target.Node = node
+			f.Observation = condition.Observation{Kind: kind, Entity: condition.Entity{Program: condition.Runtime, Node: node}}
+			return f
+		}
+		change, failure := on("cp-1", condition.ConfigChanged), on(tt.node, condition.StartPodsFails)
+		change.Change = &condition.Change{Setting: "PATH", Words: [][]string{{"executable file not found"}}}
+		failure.Quotes = []checks.Quote{{Text: tt.quote}}
+		problem := diagnose.Problem{Root: change, Symptoms: []diagnose.Symptom{{Finding: failure}}, Confidence: diagnose.Likely, Candidates: tt.rivals}
+		step, _ := advice.Build(command.Place{}, checks.Remedy{Title: "revert it", Risk: checks.Disruptive, When: effect.SettingByMistake})
+		got := newPlanner(emptyRun(t, change, failure), problem).withIntentDecided([]advice.Step{step})
+		if (len(got[0].Needs) == 0) != tt.isDecided {
+			t.Errorf("%s: got %q", name, got[0].Title())
+		}
+	}
+}

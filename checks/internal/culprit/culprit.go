@@ -60,7 +60,8 @@ func After(preposition string, s *load.Survey, c load.Client) string {
 }
 
 // Blame adds what is known of a client that sends the verbs to a resource, and how to stop it.
-func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
+// The check needs [load.Serving].
+func Blame(p *checks.Pass, v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, verbs ...string) {
 	saw := func(field, format string, a ...any) {
 		v.Saw(load.Attribution, field, fmt.Sprintf(format, a...), "", "")
 	}
@@ -99,15 +100,8 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 	}
 	if ws := s.Workloads[c.User]; len(ws) == 1 && !c.Deduced && !edit.SystemUser(c.User) && Plain(ws[0].Namespace, ws[0].Name) &&
 		(ws[0].Kind == "Deployment" || ws[0].Kind == "StatefulSet") {
-		v.Remedy(checks.Remedy{
-			Title:  fmt.Sprintf("stop %s until it is fixed", ws[0]),
-			Unless: "that workload serves traffic or a webhook",
-			Action: &edit.Object{
-				Resource: strings.ToLower(ws[0].Kind), Namespace: ws[0].Namespace, Name: ws[0].Name,
-				Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},
-			},
-			Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
-		})
+		exposure, _ := checks.One(p, load.Serving) // without it, the step keeps its condition
+		v.Remedy(stop(ws[0], exposure))
 	} else if identified && !edit.SystemUser(c.User) && !load.SystemManager(c.Manager) {
 		who := Name(s, c)
 		if c.Manager == "" && len(ws) != 1 { // only its identity is known, and that cannot be stopped
@@ -118,6 +112,28 @@ func Blame(v *checks.Verdict, s *load.Survey, r *load.Resource, c load.Client, v
 			Risk:  checks.Disruptive,
 		})
 	}
+}
+
+// stop returns the remedy that scales a workload to 0. One that others send requests to has to be corrected instead.
+func stop(w load.Workload, exposure load.Exposure) checks.Remedy {
+	service, isKnown := exposure.ServiceOf(w)
+	if service != "" {
+		title := fmt.Sprintf("fix %s, or roll it back; stopping it would leave Service %s without its pods", w, service)
+		return checks.Remedy{Title: title, Risk: checks.Disruptive}
+	}
+	r := checks.Remedy{
+		Title: fmt.Sprintf("stop %s until it is fixed", w),
+		Action: &edit.Object{
+			Resource: strings.ToLower(w.Kind), Namespace: w.Namespace, Name: w.Name,
+			Changes: []edit.Change{{Op: edit.Set, Name: "spec.replicas", Value: "0"}},
+		},
+		Risk: checks.Disruptive,
+		Cost: effect.Cost{Undo: effect.Journal, GivesUp: "all that " + w.Name + " does, until it runs again"},
+	}
+	if !isKnown {
+		r.Unless = "that workload serves traffic or a webhook"
+	}
+	return r
 }
 
 // Inspect adds a remedy for each workload that may be the client.
@@ -165,6 +181,6 @@ func Flood(p *checks.Pass, v *checks.Verdict, resource string) {
 		// The watch follows the metrics window, so its rate is not a part of the finding's.
 		v.Note(checks.NoteReason, "%s made %d of the %s that ktriage saw in %s",
 			Name(s.Survey, c), n, checks.Count(r.Changes.Events, "change"), checks.Seconds(r.Changes.Seconds))
-		Blame(v, s.Survey, r, c, load.WriteVerbs...)
+		Blame(p, v, s.Survey, r, c, load.WriteVerbs...)
 	}
 }

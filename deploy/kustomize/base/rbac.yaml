@@ -48,7 +48,7 @@ rules:
 - apiGroups: [""]
   resources: ["serviceaccounts"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 13 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 20 more
 - apiGroups: [""]
   resources: ["services"]
   verbs: ["list"]
@@ -88,7 +88,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, apiservice-cert, apiservice-flapping, apiservice-unavailable and 21 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 27 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
@@ -96,7 +96,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["replicasets"]
   verbs: ["list"]
-# apiservice-unavailable, controllers-lagging, conversion-webhook-failing, deployment-generation-lag and 10 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 17 more
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]
@@ -283,7 +283,7 @@ rules:
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 172 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 173 more
 - apiGroups: [""]
   resources: ["pods/portforward"]
   verbs: ["create", "get"]

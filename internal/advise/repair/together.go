@@ -152,6 +152,7 @@ func undoTogether(x drift.Drift, others drift.List, undo func(drift.Drift) check
 	if hasEdit(r) && isPartial {
 		manual := byHand(x)
 		manual.On, manual.If, manual.Unless = r.On, r.If, cmp.Or(manual.Unless, r.Unless)
+		manual.When = r.When
 		r = manual
 	}
 	isRevert := func(r checks.Remedy) bool { return hasEdit(r) && edit.RevertOf(r.Action) != nil }
@@ -184,6 +185,7 @@ func undoTogether(x drift.Drift, others drift.List, undo func(drift.Drift) check
 		instructions = append(instructions, strings.NewReplacer(", "+asIn(x), "", " in "+cmp.Or(x.File, x.Unit, "its file"), "").Replace(instruction)) // the title has said that
 		r.Unless, r.Cost.GivesUp = addClause(r.Unless, " or ", part.Unless), addClause(r.Cost.GivesUp, " and ", part.Cost.GivesUp)
 		r.If = addClause(r.If, " and ", part.If)
+		r.When = cmp.Or(r.When, part.When)
 		if hasEdit(r) {
 			joinEdits(r.Action.(*edit.File), part.Action.(*edit.File))
 		}

@@ -338,6 +338,11 @@ func (p faultyPod) weighDependents(x drift.Drift, r checks.Remedy, file *edit.Fi
 		return r
 	case isShared && file.HasCommand(): // the rest of the cluster depends on the good value, so the operator decides, with the explicit command
 		file.Revert = nil
+		isDualStack := strings.Contains(x.Present.Text+x.Good.Text, ",") // only the nodes' primary pod CIDRs are read
+		if x.Setting == "--cluster-cidr" && !isDualStack {
+			r.When, r.Unless = effect.PodCIDRsFit, ""
+			return r
+		}
 		return borrowing(strings.TrimPrefix(x.Setting, "--"), r)
 	}
 	file.Revert.Unsafe = fmt.Sprintf("%s may depend on the present value of %s; to take it back, %s", d.Dependents, x.Setting, d.SafeWay)

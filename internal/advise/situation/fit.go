@@ -65,7 +65,7 @@ type fitting struct {
 
 func (f *fitting) add(p advice.Proposal) {
 	condition := p.When
-	holds, isDecided := f.conditions[condition]
+	holds, isDecided := f.decide(p.Remedy)
 	if isDecided {
 		p.When = ""
 	}
@@ -77,6 +77,8 @@ func (f *fitting) add(p advice.Proposal) {
 	isAccepted := false
 	switch {
 	case !applies, p.Then && !f.isRepairOffered:
+	case isDecided && !holds && condition.IsUnless():
+		f.reject(s, "the run shows that "+condition.Clause())
 	case isDecided && !holds:
 		f.reject(s, "it is only right if "+condition.Clause()+", and the run shows otherwise")
 	default:

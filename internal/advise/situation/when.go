@@ -3,6 +3,7 @@ package situation
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -65,6 +66,27 @@ func serversHaveRoom(findings []checks.Finding) (hasRoom, known bool) {
 	return hasRoom, hasRoom
 }
 
+// ownCertExpired reports whether the errors of a finding are about an expired certificate of the client, if they show that.
+// A server answers such a certificate with the TLS alert certificate_expired (crypto/tls, processCertsFromClient).
+func ownCertExpired(f checks.Finding) (expired, known bool) {
+	quotes := func(text string) bool {
+		return slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return strings.Contains(q.Text, text) })
+	}
+	if quotes("remote error: tls: expired certificate") {
+		return true, true
+	}
+	rejectsServer := quotes("x509: certificate signed by unknown authority") || quotes("x509: certificate is valid for")
+	return false, rejectsServer && !quotes("expired")
+}
+
+// schedulerIsIdle reports whether a finding is about the scheduler, and pods wait for it without a scheduling attempt.
+func schedulerIsIdle(root checks.Finding, findings []checks.Finding) bool {
+	return root.Target.Component == collectors.Scheduler && slices.ContainsFunc(findings, func(f checks.Finding) bool {
+		isPresent := f.Status.Bad() && !f.Observation.Over()
+		return isPresent && f.Observation.Kind == condition.PodsNotScheduled && !f.Marked("custom-scheduler")
+	})
+}
+
 // decided returns the conditions of remedies that the run can decide for a root finding, with their values.
 func decided(s *collectors.Snapshot, findings []checks.Finding, root checks.Finding, e recovery.RunEvidence) map[effect.When]bool {
 	out := map[effect.When]bool{}
@@ -81,6 +103,12 @@ func decided(s *collectors.Snapshot, findings []checks.Finding, root checks.Find
 	}
 	if hasRoom, known := serversHaveRoom(findings); known {
 		out[effect.ServersHaveRoom] = hasRoom
+	}
+	if expired, known := ownCertExpired(root); known {
+		out[effect.OwnCertExpired] = expired
+	}
+	if schedulerIsIdle(root, findings) { // without waiting pods, a holder that works would not show
+		out[effect.HolderIdle] = true
 	}
 	has := func(code string, k condition.Kind) bool {
 		return root.Observation.Kind == k || root.Marked(code) || slices.Contains(root.Values(condition.Code), code)

@@ -22,7 +22,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		Then: r.Then, Cost: r.Cost,
 	}
 	for _, p := range []Precondition{
-		{Clause: r.When.Clause(), Unless: r.When.AsksIntent(), When: r.When},
+		{Clause: r.When.Clause(), Unless: r.When.IsUnless(), When: r.When},
 		{Clause: at.Title(r.If)},
 		{Clause: at.Title(r.Unless), Unless: true},
 	} {

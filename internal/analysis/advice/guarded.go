@@ -14,8 +14,10 @@ import (
 )
 
 // Guarded returns a step with the edit of ktriage fix that does what its shell command does. The step must have been
-// built from r. It is returned unchanged unless the cluster is kubeadm's and the step's nodes are known.
+// built from r. It keeps its command unless the cluster is kubeadm's and the step's nodes are known.
+// The step loses the preconditions that the guards of its command check.
 func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
+	s = s.Given(s.hasGuardFor)
 	// A run on a node whose API server is down has no name for the distribution, unless it finds another one's files.
 	isKubeadm := cmp.Or(at.Kind.Distribution, cluster.Kubeadm) == cluster.Kubeadm && !at.Kind.Assumed
 	if !isKubeadm || s.Action != nil || s.Role != checks.Repair || !s.CanBePasted() {
@@ -48,6 +50,18 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 	s.Line.Fixes = line.Fixes
 	s.reach(at)
 	return s
+}
+
+// hasGuardFor reports whether the step's own action tests a condition before it changes anything.
+func (s Step) hasGuardFor(w effect.When) bool {
+	_, isEdit := s.Action.(*edit.File)
+	switch w {
+	case effect.RoomForQuota:
+		return isEdit
+	case effect.Fragmented:
+		return s.Recipe == edit.Defragment
+	}
+	return false
 }
 
 // equivalentEdit returns the edit that does all that a remedy's command does, or nil. line is the rendered command.

@@ -80,3 +80,22 @@ func TestOnlyAGuardedStopChecksItsOwnCondition(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnActionWithAGuardAnswersACondition(t *testing.T) {
+	for name, tt := range map[string]struct {
+		step     Step
+		when     effect.When
+		isAsking bool
+	}{
+		"an edit of the quota":        {Step{Action: &edit.File{Kind: edit.Manifest, Name: "etcd"}}, effect.RoomForQuota, false},
+		"a quota that is set by hand": {Step{}, effect.RoomForQuota, true},
+		"the recipe":                  {Step{Recipe: edit.Defragment}, effect.Fragmented, false},
+		"a plain defragmentation":     {Step{}, effect.Fragmented, true},
+		"an edit without that guard":  {Step{Action: &edit.File{Kind: edit.Manifest, Name: "etcd"}}, effect.DiskSound, true},
+	} {
+		tt.step.Needs = []Precondition{{Clause: tt.when.Clause(), When: tt.when}}
+		if got := tt.step.Guarded(command.Place{}, checks.Remedy{}).Needs; (len(got) > 0) != tt.isAsking {
+			t.Errorf("%s: got the conditions %v", name, got)
+		}
+	}
+}

@@ -30,6 +30,8 @@ type ServiceSetting struct {
 	IsLimit bool
 	// Repair replaces the general advice for an environment variable, which confines nothing.
 	Repair string
+	// ProtectsNothing is set if no value of it is a protection or a policy, and no data depends on it.
+	ProtectsNothing bool
 }
 
 var readOnly = []string{"read-only file system"}
@@ -55,7 +57,7 @@ var Directives = []ServiceSetting{
 	{names: "RestrictAddressFamilies", Errors: []string{"address family not supported"}},
 	{names: "HTTP_PROXY HTTPS_PROXY http_proxy https_proxy", Errors: []string{"proxyconnect"}, Repair: "add the cluster's addresses to NO_PROXY, or correct"},
 	{names: "SSL_CERT_FILE SSL_CERT_DIR", Errors: []string{"certificate signed by unknown authority"}, Repair: "correct"},
-	{names: "PATH", Errors: []string{"executable file not found"}, Repair: "add the missing program's directory to"},
+	{names: "PATH", ProtectsNothing: true, Errors: []string{"executable file not found"}, Repair: "add the missing program's directory to"},
 }
 
 // RuncType is the runtime_type of containerd's handler runc.
@@ -77,10 +79,10 @@ var RuntimeSettings = []ServiceSetting{
 	{names: "default_runtime_name", Default: "runc", Refers: true},
 	{names: "runtime_type", Usual: []string{RuncType}, Refers: true}, // no default: it would unsandbox a handler such as gVisor
 	{names: "version", Usual: []string{"2", "3", "4"}},               // without it, containerd ignores the tables of its plugins
-	{names: "bin_dir", Default: "/opt/cni/bin", Refers: true},
-	{names: "conf_dir", Default: "/etc/cni/net.d", Refers: true, Errors: []string{"cni plugin not initialized"}},
+	{names: "bin_dir", ProtectsNothing: true, Default: "/opt/cni/bin", Refers: true},
+	{names: "conf_dir", ProtectsNothing: true, Default: "/etc/cni/net.d", Refers: true, Errors: []string{"cni plugin not initialized"}},
 	{names: "disabled_plugins", Holds: "cri", Errors: []string{"unknown service runtime.v1", "unknown service runtime.v1alpha2"}},
-	{names: "SystemdCgroup", Default: "false", Errors: []string{"expected cgroupsPath to be of format"}}, // runc's, if the kubelet uses cgroupfs
+	{names: "SystemdCgroup", ProtectsNothing: true, Default: "false", Errors: []string{"expected cgroupsPath to be of format"}}, // runc's, if the kubelet uses cgroupfs
 	{names: "sandbox_image sandbox BinaryName base_runtime_spec runtime_path pause_image", Refers: true},
 }
 

@@ -49,7 +49,7 @@ rules:
 - apiGroups: [""]
   resources: ["serviceaccounts"]
   verbs: ["list"]
-# apiservice-cert, apiservice-unavailable, ccm-lb-pending, controllers-lagging and 13 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 20 more
 - apiGroups: [""]
   resources: ["services"]
   verbs: ["list"]
@@ -89,7 +89,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["daemonsets"]
   verbs: ["list"]
-# apiserver-reconcile-loop, apiservice-cert, apiservice-flapping, apiservice-unavailable and 21 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 27 more
 - apiGroups: ["apps"]
   resources: ["deployments"]
   verbs: ["list"]
@@ -97,7 +97,7 @@ rules:
 - apiGroups: ["apps"]
   resources: ["replicasets"]
   verbs: ["list"]
-# apiservice-unavailable, controllers-lagging, conversion-webhook-failing, deployment-generation-lag and 10 more
+# apiserver-event-flood, apiserver-hot-object, apiserver-object-leak, apiserver-reconcile-loop and 17 more
 - apiGroups: ["apps"]
   resources: ["statefulsets"]
   verbs: ["list"]
@@ -285,7 +285,7 @@ rules:
 - apiGroups: [""]
   resources: ["pods/log"]
   verbs: ["get"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 172 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 173 more
 - apiGroups: [""]
   resources: ["pods/portforward"]
   verbs: ["create", "get"]
