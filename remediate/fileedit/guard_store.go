@@ -7,11 +7,13 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -78,14 +80,39 @@ func (s store) read(ctx context.Context, f func(context.Context, *clientv3.Clien
 		}
 		config.TLS.Certificates = s.client
 	}
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	if err := connectsToAny(ctx, s.servers, config.TLS); err != nil {
+		return err
+	}
 	client, err := clientv3.New(config)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	ctx, cancel := context.WithTimeout(ctx, askWithin)
-	defer cancel()
 	return f(ctx, client)
+}
+
+// connectsToAny returns an error if each server refuses the connection, or has an invalid certificate.
+// etcd's client would retry until its time is up.
+func connectsToAny(ctx context.Context, servers []string, config *tls.Config) (all error) {
+	ctx, cancel := context.WithTimeout(ctx, askAgainWithin)
+	defer cancel()
+	for _, server := range servers {
+		u, err := url.Parse(server)
+		if err != nil || u.Scheme != "https" {
+			return nil
+		}
+		conn, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", u.Host)
+		if err == nil {
+			conn.Close()
+		}
+		if !errors.Is(err, syscall.ECONNREFUSED) && !errors.As(err, new(*tls.CertificateVerificationError)) {
+			return nil
+		}
+		all = cmp.Or(all, err)
+	}
+	return all
 }
 
 // A witness is an object that the cluster's store must hold. etcd's cluster ID would not do: a member that restarts
