@@ -25,6 +25,7 @@ type credentialsEdit struct {
 	restarted   []string // the parts that restart, in order
 	awaited     []string // the other parts that must work afterwards
 	kubeconfigs []string // those of the files that are kubeconfigs
+	isRenewal   bool     // only the keys and the validity change
 }
 
 func (c *credentialsEdit) target(*edit.File) string { return "the node's certificates and kubeconfigs" }
@@ -89,12 +90,15 @@ func (c *credentialsEdit) protectKeys() (err error) {
 
 // preview compares descriptions of the files, so that no key is printed.
 func (c *credentialsEdit) preview(d txn.Direction) (p txn.Preview) {
-	p.Notes = slices.Clone(c.notes)
 	for _, it := range c.Entry.Items {
 		from := describeCredential(it.Name, c.contentOf(it, !d))
 		to := describeCredential(it.Name, c.contentOf(it, d))
 		p.Diff += txn.Diff(it.Name, from, it.Name, to)
 	}
+	if c.isRenewal {
+		p = txn.Preview{Notes: []string{c.summarizeRenewal()}, Details: []string{strings.TrimSuffix(p.Diff, "\n")}}
+	}
+	p.Notes = append(p.Notes, c.notes...)
 	if len(c.restarted) == 0 {
 		p.Notes = append(p.Notes, "restarts nothing that runs: the files are read again while in use")
 	}

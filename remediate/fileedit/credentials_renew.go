@@ -3,12 +3,17 @@ package fileedit
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -32,5 +37,22 @@ func (c *credentialsEdit) planRenewal(ctx context.Context, f *edit.File) error {
 	for _, skipped := range plan.Refused {
 		c.notes = append(c.notes, "WARNING: a file is not renewed, because "+skipped.Reason)
 	}
+	c.isRenewal = true
 	return c.planRequests(ctx, plan.Edit())
+}
+
+// summarizeRenewal takes the place of two diffs for each certificate.
+func (c *credentialsEdit) summarizeRenewal() string {
+	var names []string
+	var end time.Time
+	for _, it := range c.Entry.Items {
+		f := pki.Inspect(it.Name, c.after[it.Name])
+		if chain, _ := certificates.Read([]byte(f.Certs + f.Client)); len(chain) > 0 && !strings.HasSuffix(it.Name, homeKubeconfig) {
+			names = append(names, strings.TrimPrefix(strings.TrimPrefix(it.Name, unfinished.ConfigDir+"/"), "pki/"))
+			if end.IsZero() || chain[0].NotAfter.Before(end) {
+				end = chain[0].NotAfter
+			}
+		}
+	}
+	return fmt.Sprintf("renews %s until %s, with new keys", phrase.And(names), end.UTC().Format(time.DateOnly))
 }

@@ -41,6 +41,7 @@ func TestRenewalKeepsSubjectsAndNames(t *testing.T) {
 
 	r.must(r.apply(renewal))
 	r.says("is verified")
+	r.says("renews apiserver.crt, ")
 	for file, text := range before {
 		old, _ := certificates.Read([]byte(text))
 		renewed, err := certificates.Read([]byte(r.content(file)))

@@ -118,7 +118,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (txn.Preview, error
 	if waiting := e.waitingSchedulers(e.before); len(waiting) > 0 && d == txn.Forward {
 		p.Notes = append(p.Notes, "then restarts "+phrase.And(waiting)+", which cannot reach the API server, so that it reconnects at once")
 	}
-	p.Details = e.exercisePlan(d).Details()
+	p.Details = append(p.Details, e.exercisePlan(d).Details()...)
 	p.TestObjects = e.exercisePlan(d).Footprint()
 	return p, errors.Join(harm, r.restartRefusal, e.kind.checkStart(e.before, d), r.otherRefusal)
 }
