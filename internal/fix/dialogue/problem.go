@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/report/view/part"
+	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
@@ -44,51 +45,59 @@ func (l *Loop) Problem(ctx context.Context, id string) (proof.Verdict, error) {
 	return result.Verdict, err
 }
 
-// lookUp diagnoses the cluster, and returns the problem with an ID. A report's command has the routes that its plan needs,
-// and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan,
-// unless a person can choose from the plans that it has found for the same problem.
+// lookUp diagnoses the cluster, and returns the problem with an ID. It first looks without waiting for a window.
+// That is enough if the plan is the same, and its problem is a state.
 func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
-	if p, found, err := l.glance(ctx, id); found || err != nil {
-		return p, err
-	}
-	if err := l.diagnose(ctx, l.View); err != nil {
-		return report.Problem{}, err
-	}
-	p, found := findNamed(l.latest, id)
-	isSettled := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
-	if route := l.View.Route(); !isSettled && !route.IsZero() {
-		narrow := withoutRoutes(l.View)
-		rep, err := l.Diagnose(ctx, narrow)
-		if err != nil || ctx.Err() != nil {
-			rep = new(report.Report)
+	if !l.View.Source.WindowSet {
+		glance := l.View
+		glance.Source.Window, glance.Source.WindowSet = stateWindow, true
+		hasStatePlan := func(rep *report.Report, p report.Problem) bool {
+			return isNamed(p, id) && len(p.Plans) > 0 && !proof.Of(rep, p).NeedsWindow
 		}
-		if other, ok := findNamed(rep, id); ok && isNamed(other, id) {
-			l.noteWiderDiagnosis()
-			l.allowed = route
-			l.View = narrow
-			l.latest = rep
-			return other, nil
+		if p, isSettled, err := l.findWithOrWithoutRoutes(ctx, id, glance, hasStatePlan, hasStatePlan); isSettled || err != nil {
+			return p, err
 		}
 	}
-	if !found {
-		err := fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
+	isSame := func(_ *report.Report, p report.Problem) bool { return isNamed(p, id) }
+	hasChoice := func(_ *report.Report, p report.Problem) bool {
+		return isNamed(p, id) || (l.Interactive && len(p.Plans) > 0)
+	}
+	p, _, err := l.findWithOrWithoutRoutes(ctx, id, l.View, hasChoice, isSame)
+	if err == nil && p.ID == "" {
+		err = fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
-	return p, nil
+	return p, err
 }
 
-// glance looks for a plan without waiting for a window. That is enough if the plan is the same, and its problem is a state.
-func (l *Loop) glance(ctx context.Context, id string) (_ report.Problem, found bool, _ error) {
-	if l.View.Source.WindowSet {
-		return report.Problem{}, false, nil
-	}
-	view := l.View
-	view.Source.Window, view.Source.WindowSet = stateWindow, true
+// A problemTest says whether a problem of a report is what the operator has asked for.
+type problemTest func(*report.Report, report.Problem) bool
+
+// findWithOrWithoutRoutes returns the problem with an ID, or the zero value. A report's command has the routes that its plan
+// needs, and a diagnosis with those may see more than the report did. So it is repeated without them, unless it has settled the matter.
+func (l *Loop) findWithOrWithoutRoutes(
+	ctx context.Context, id string, view run.DoctorOptions, settlesWith, settlesWithout problemTest,
+) (_ report.Problem, isSettled bool, _ error) {
 	if err := l.diagnose(ctx, view); err != nil {
 		return report.Problem{}, false, err
 	}
 	p, found := findNamed(l.latest, id)
-	return p, found && isNamed(p, id) && len(p.Plans) > 0 && !proof.Of(l.latest, p).NeedsWindow, nil
+	if isSettled = found && settlesWith(l.latest, p); isSettled || view.Route().IsZero() || (found && isNamed(p, id)) {
+		return p, isSettled, nil
+	}
+	rep, err := l.see(ctx, withoutRoutes(view))
+	if err != nil { // the wider diagnosis stands
+		return p, false, nil
+	}
+	other, found := findNamed(rep, id)
+	if !found || !settlesWithout(rep, other) {
+		return p, false, nil
+	}
+	l.noteWiderDiagnosis()
+	l.allowed = l.View.Route()
+	l.View = withoutRoutes(l.View)
+	l.latest = rep
+	return other, true, nil
 }
 
 // noteWiderDiagnosis tells the operator of a diagnosis that has seen more than the report whose plan is applied.
