@@ -67,6 +67,8 @@ type Run struct {
 	// FoundHosts are those that it found without the API server. NoHosts is set if it found none.
 	FoundHosts []FoundHost
 	NoHosts    bool
+	// UnnamedMembers are the hosts of the other etcd members, if --ssh names hosts and the API server lists no nodes.
+	UnnamedMembers []string
 	// Logins holds the destination that --ssh used for each node.
 	Logins map[string]string
 	// Connection holds the flags that suggested commands inherit.
@@ -105,6 +107,7 @@ func New(r Run) *Report {
 	rep.Cluster, rep.Timeline = newCluster(r, instances), episodesOf(r)
 	rep.Cluster.ID = clusterid.In(append([]*collectors.Snapshot{cmp.Or(r.Views[""], r.Snapshot)}, r.views()...)...).ID()
 	rep.Viewpoints, rep.FoundHosts = r.viewpoints(), r.FoundHosts
+	rep.NoHosts, rep.UnnamedMembers = r.NoHosts, r.UnnamedMembers
 	rep.setWindows(r.Snapshot.Samplings())
 	byID := map[checks.ID]*checks.Check{}
 	for _, c := range r.Checks {

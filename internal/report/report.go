@@ -73,6 +73,9 @@ type Report struct {
 	Sources Sources `json:"sources,omitzero"`
 	// FoundHosts are those that --ssh tried because the API server did not list the nodes.
 	FoundHosts []FoundHost `json:"foundHosts,omitempty"`
+	// NoHosts says that it found none. UnnamedMembers are the hosts of the etcd members that --ssh=HOST has left out.
+	NoHosts        bool     `json:"-"`
+	UnnamedMembers []string `json:"-"`
 	// Input describes the files that were read, if any.
 	Input *Input `json:"input,omitempty"`
 	// Revisions say what the diagnosis changed in the results of the checks, and why. Those that concern a problem are listed there.

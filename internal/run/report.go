@@ -155,6 +155,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	}
 	doc.FoundHosts, doc.NoHosts = foundHosts(nodes)
 	if o.ssh != nil {
+		doc.UnnamedMembers = visits.unnamedMembers(ctx, own.Snapshot)
 		doc.SSHHosts, doc.Logins = o.ssh.hosts, map[string]string{}
 		for _, n := range nodes {
 			doc.Logins[n.Name] = n.login

@@ -134,6 +134,19 @@ func (t *tour) otherMembers(reached reachedNodes) (hosts []string) {
 	return hosts
 }
 
+// unnamedMembers returns the hosts of the other etcd members, if the user has named hosts and the API server lists no nodes.
+// A repair of some members may then not bring quorum back.
+func (t *tour) unnamedMembers(ctx context.Context, own *collectors.Snapshot) []string {
+	if len(t.hosts) == 0 || t.brief {
+		return nil
+	}
+	others := t.otherMembers(t.reached(ctx, identityIn(own)))
+	wasTried := func(h string) bool {
+		return slices.ContainsFunc(t.nodes, func(n nodeCapture) bool { return n.Name == h || n.Name == t.addresses[h] })
+	}
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(others))), wasTried)
+}
+
 // foundHosts returns the hosts that a search tried, and whether it ended without a node to try.
 func foundHosts(nodes []nodeCapture) (found []report.FoundHost, none bool) {
 	for _, n := range nodes {

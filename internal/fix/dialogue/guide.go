@@ -35,20 +35,25 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 		return "", err
 	}
 	l.offerResume(ctx, &t)
+	var shown report.Problem // before the view was widened
 	for isFirst := t.verdict == ""; ctx.Err() == nil; {
 		p, found := l.nextProblem(t)
 		if !found {
 			return l.endTour(t, isFirst)
 		}
-		l.draw(func(s *layout.Screen) { fixview.Headline(s, l.latest, p) })
-		if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
-			break
+		if p.ID != shown.ID || p.Summary != shown.Summary {
+			l.draw(func(s *layout.Screen) { fixview.Headline(s, l.latest, p) })
+			if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
+				break
+			}
+			l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p, l.Verbose) })
 		}
-		l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p, l.Verbose) })
 		widened, err := l.offerWiderView(ctx, p)
 		if isFirst = widened; widened {
+			shown = p
 			continue
 		}
+		shown = report.Problem{}
 		var result proof.Result
 		if err == nil {
 			result, err = l.treat(ctx, p)

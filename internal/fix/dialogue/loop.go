@@ -71,6 +71,7 @@ type Loop struct {
 	success          *success // the last one
 	hasPrinted       bool
 	hasOfferedNodes  bool
+	hasDeclinedHosts bool
 }
 
 // draw prints a part of the dialogue, one empty line below the previous one.

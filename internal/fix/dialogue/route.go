@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -51,11 +52,51 @@ func describe(route command.Route) string {
 
 // offerWiderView diagnoses again over SSH, if the report asks for that ahead of any plan, and the operator agrees.
 func (l *Loop) offerWiderView(ctx context.Context, p report.Problem) (widened bool, err error) {
+	if l.View.Node.SSH.On {
+		return l.offerMoreHosts(ctx, p)
+	}
 	route, isAsked := askedRoute(p)
 	if !isAsked {
 		return false, nil
 	}
 	return l.widenView(ctx, route, "To find the cause")
+}
+
+// offerMoreHosts is for an outage in which the API server cannot list the nodes. It asks for the nodes if ktriage has found
+// none, as behind a load balancer. Any of them names the other etcd members, whose repair the quorum may need too.
+func (l *Loop) offerMoreHosts(ctx context.Context, p report.Problem) (widened bool, err error) {
+	if p.Status != checks.Critical || l.hasDeclinedHosts {
+		return false, nil
+	}
+	var more []string
+	switch members := l.latest.UnnamedMembers; {
+	case l.latest.NoHosts:
+		l.draw(func(s *layout.Screen) { s.Row("Access", "ktriage cannot find the nodes while the API server is down.") })
+		answer := l.Console.Prompt(ctx, "Which hosts are the control-plane nodes? [HOST,USER@HOST, or Enter to skip]")
+		more = strings.FieldsFunc(answer, func(r rune) bool { return r == ',' || r == ' ' })
+	case len(members) > 0:
+		more = withUserOf(l.View.Node.SSH.Hosts[0], members)
+		need := "To see all etcd members, ktriage has to " + describe(command.Route{Hosts: more}) + "."
+		l.draw(func(s *layout.Screen) { s.Row("Access", need) })
+		if !l.Console.Ask(ctx, "Allow that?") {
+			more = nil
+		}
+	default:
+		return false, nil
+	}
+	if l.hasDeclinedHosts = len(more) == 0; l.hasDeclinedHosts {
+		return false, nil
+	}
+	return l.diagnoseOverSSH(ctx, slices.Concat(l.View.Node.SSH.Hosts, more))
+}
+
+// withUserOf gives hosts the user of a login such as ops@cp-1, if that has one.
+func withUserOf(login string, hosts []string) (logins []string) {
+	user := login[:strings.LastIndex(login, "@")+1]
+	for _, host := range hosts {
+		logins = append(logins, user+host)
+	}
+	return logins
 }
 
 // widenView asks for the nodes only once.
@@ -68,9 +109,14 @@ func (l *Loop) widenView(ctx context.Context, route command.Route, purpose strin
 	if !l.Console.Ask(ctx, "Allow that?") {
 		return false, nil
 	}
+	return l.diagnoseOverSSH(ctx, route.Hosts)
+}
+
+// diagnoseOverSSH gives the view some hosts, or all that ktriage finds, unless the diagnosis with them fails.
+func (l *Loop) diagnoseOverSSH(ctx context.Context, hosts []string) (widened bool, err error) {
 	wider := l.View
 	wider.Node.SSH.On = true
-	wider.Node.SSH.Hosts = route.Hosts
+	wider.Node.SSH.Hosts = hosts
 	l.Console.ProgressNote("diagnosing the nodes")
 	if err := l.diagnose(ctx, wider); err != nil {
 		return false, err

@@ -80,7 +80,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 		}
 		if now := l.Console.Now(); now.Sub(said) >= diagnoseEvery || l.Console.ShowsProgress() {
 			said = now
-			l.progress("waiting for up to %s: %s", checks.Span(limit), result.Evidence[0])
+			l.progress("waiting for up to %s%s: %s", checks.Span(limit), w.reasonToWait(), result.Evidence[0])
 		}
 		w.pause(ctx, min(elapsed/10, longestPause))
 	}
@@ -140,13 +140,25 @@ func (w *watch) cannotPass(result proof.Result) bool {
 	return found != obstacle{} && w.Console.Now().Sub(w.obstacleSince) >= settleTime
 }
 
+// mayReconnect reports whether the clients of an API server that was down may still be in their back-off.
+// Only a restart would end a kubelet's, and a restarted kubelet can reject pods that run.
+func (w *watch) mayReconnect() bool {
+	return slices.Contains(w.proof.Functions, function.Write) && w.Console.Now().Sub(w.repaired) < reconnectTime
+}
+
+func (w *watch) reasonToWait() string {
+	if w.mayReconnect() {
+		return ", as kubelets and controllers need up to a minute to reconnect"
+	}
+	return ""
+}
+
 // needsRepair reports whether a problem will not end by itself. After an outage, a client that only waits looks like a fault.
 func (w *watch) needsRepair(p report.Problem) bool {
-	mayReconnect := slices.Contains(w.proof.Functions, function.Write) && w.Console.Now().Sub(w.repaired) < reconnectTime
 	switch {
 	case p.CauseEnded, p.Dormant:
 		return false
-	case mayReconnect:
+	case w.mayReconnect():
 		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0
 	}
 	return p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely

@@ -1,0 +1,46 @@
+package dialogue
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/run"
+)
+
+func TestNodesBehindALoadBalancerAreFoundFromOneOfThem(t *testing.T) {
+	const ofAll = "credentials --renew --ssh=ops@cp-1,ops@cp-2,ops@cp-3"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{typed("ktriage doctor --ssh")}, cure: ofAll})
+	s := c.session(t, true, "y", "ops@cp-1", "y", "y")
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		hosts := view.Node.SSH.Hosts
+		if slices.Equal(hosts, []string{"ops@cp-1", "ops@cp-2", "ops@cp-3"}) {
+			c.faults[0].overSSH = []report.Remedy{step(ofAll)}
+		}
+		rep, err := c.diagnose(ctx, view)
+		rep.NoHosts = view.Node.SSH.On && len(hosts) == 0
+		if len(hosts) == 1 {
+			rep.UnnamedMembers = []string{"cp-2", "cp-3"}
+		}
+		return rep, err
+	}
+	s.expect(proof.Fixed, false, "Which hosts", "log in to ops@cp-2 and ops@cp-3", "Continue?", "FIXED")(s.Guide(t.Context()))
+	c.wantApplied(t, ofAll)
+}
+
+func TestAPlanThatOnlyTheReportsViewHasNeedsNoWindow(t *testing.T) {
+	const edit = "manifest etcd --untab --ssh=cp-1"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(edit)}, cure: edit, overSSH: []report.Remedy{step("revert 123456")}})
+	s := c.session(t, false)
+	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		if view.Source.Window != stateWindow {
+			t.Errorf("a diagnosis has the window %s", view.Source.Window)
+		}
+		return c.diagnose(ctx, view)
+	}
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t, edit)
+}
