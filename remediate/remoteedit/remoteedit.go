@@ -234,6 +234,11 @@ func (command Command) isDownOn(ctx context.Context, client sshnode.Client, host
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
+	client.Logins = sshnode.NewGate()
+	sessions := command.sessions(ctx, client, hosts)
+	if readOnly && command.Brief { // a plan shows nothing before it has all previews
+		sessions = runAtOnce(sessions)
+	}
 	var done, skipped, unverified []string
 	wereAllDown := true
 	seen := outputs{}
@@ -250,10 +255,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 		} else if len(hosts) > 1 {
 			ofHost.Stdout = &printed
 		}
-		client.Args = command.argsFor(hosts[i:])
 		started := false
 		var said signals
-		exit, gap := client.Run(ctx, host, func(stdin io.WriteCloser, stdout io.Reader) error {
+		exit, gap := sessions[i](func(stdin io.WriteCloser, stdout io.Reader) error {
 			started = true
 			return relay(ctx, ofHost, command.Operator, host, stdin, stdout, &said)
 		})

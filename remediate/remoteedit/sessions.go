@@ -1,0 +1,59 @@
+package remoteedit
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"sync"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/live/sshnode"
+)
+
+// A session is [sshnode.Client.Run] for one host.
+type session func(talk sshnode.Dialogue) (sshnode.Exit, *collectors.Gap)
+
+// sessions returns one for each host. None has started.
+func (command Command) sessions(ctx context.Context, client sshnode.Client, hosts []string) (all []session) {
+	for i, host := range hosts {
+		own := client
+		own.Args = command.argsFor(hosts[i:])
+		all = append(all, func(talk sshnode.Dialogue) (sshnode.Exit, *collectors.Gap) { return own.Run(ctx, host, talk) })
+	}
+	return all
+}
+
+// runAtOnce runs sessions that change nothing and ask nothing. It returns sessions that repeat their output.
+func runAtOnce(all []session) []session {
+	replays := make([]session, len(all))
+	var running sync.WaitGroup
+	for i, run := range all {
+		running.Go(func() { replays[i] = record(run) })
+	}
+	running.Wait()
+	return replays
+}
+
+func record(run session) (replay session) {
+	var output bytes.Buffer
+	hasStarted := false
+	exit, gap := run(func(_ io.WriteCloser, stdout io.Reader) error {
+		hasStarted = true
+		_, err := output.ReadFrom(stdout)
+		return err
+	})
+	return func(talk sshnode.Dialogue) (sshnode.Exit, *collectors.Gap) {
+		if !hasStarted {
+			return exit, gap
+		}
+		if err := talk(unheard{io.Discard}, &output); err != nil && gap == nil {
+			return exit, collectors.Gapf(collectors.Malformed, "%v", err)
+		}
+		return exit, gap
+	}
+}
+
+// unheard is the standard input of a command that has ended.
+type unheard struct{ io.Writer }
+
+func (unheard) Close() error { return nil }
