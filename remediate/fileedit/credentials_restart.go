@@ -235,6 +235,10 @@ func (c *credentialsEdit) awaitRecovery(ctx context.Context) (excused, reasons [
 		if len(down) == 0 || !time.Now().Before(deadline) || (!isStarting && c.waitsForExpiredMembers(ctx, v[string(host.Etcd)])) {
 			return true, nil
 		}
+		// Without quorum, etcd fails its probes, so the kubelet may have stopped it since the preview.
+		if etcd := string(host.Etcd); slices.Contains(down, etcd) && c.node.checkEtcdStart(v[etcd].pod) == nil {
+			c.hasten(ctx, etcd, v[etcd])
+		}
 		c.hastenInOrder(ctx, v, down)
 		return false, nil
 	})
