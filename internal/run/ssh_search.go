@@ -144,7 +144,8 @@ func (t *tour) unnamedMembers(ctx context.Context, own *collectors.Snapshot) []s
 	wasTried := func(h string) bool {
 		return slices.ContainsFunc(t.nodes, func(n nodeCapture) bool { return n.Name == h || n.Name == t.addresses[h] })
 	}
-	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(others))), wasTried)
+	others = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(others))), wasTried)
+	return others[:min(len(others), max(0, maxControlPlane-len(t.hosts)))]
 }
 
 // foundHosts returns the hosts that a search tried, and whether it ended without a node to try.

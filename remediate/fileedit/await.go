@@ -35,8 +35,8 @@ type healthWatch struct {
 	// hasTriedKubelet is set once the kubelet was found stuck, and kubeletFailure says why no restart has helped.
 	hasTriedKubelet bool
 	kubeletFailure  string
-	// leavingSince is since when an API server with the previous manifest has not been ready.
-	leavingSince time.Time
+	// closedSince is since when the API server that ran before the edit has refused connections.
+	closedSince time.Time
 
 	exited    map[string]bool // the readers' containers that have exited since the write
 	lastWords string          // of the latest of those
@@ -76,7 +76,7 @@ func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
 	needed := w.needed(v, w.direction, w.want)
 	readers := w.examineReaders(ctx, needed)
 	if readers.notRestarted != "" {
-		w.endShutdown(ctx, v[readers.notRestarted])
+		w.endShutdown(ctx, readers.notRestarted)
 		w.helpKubelet(ctx, v[readers.notRestarted])
 		w.startOver(fmt.Errorf("%s was not restarted with the content of the file%s", readers.notRestarted, prefixed("; ", w.kubeletFailure)))
 		return false, nil

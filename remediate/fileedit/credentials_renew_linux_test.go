@@ -41,7 +41,7 @@ func TestRenewalKeepsSubjectsAndNames(t *testing.T) {
 
 	r.must(r.apply(renewal))
 	r.says("is verified")
-	r.says("renews apiserver.crt, ")
+	r.says("apiserver-etcd-client.crt and etcd/peer.crt until ")
 	for file, text := range before {
 		old, _ := certificates.Read([]byte(text))
 		renewed, err := certificates.Read([]byte(r.content(file)))
@@ -61,6 +61,20 @@ func TestRenewalKeepsSubjectsAndNames(t *testing.T) {
 	for file, text := range before {
 		r.holds(file, text)
 	}
+}
+
+func TestRenewalStartsAnEtcdThatExitsMeanwhile(t *testing.T) {
+	t.Parallel()
+	r := newPKIRig(t, false)
+	expired := r.Etcd.Issue(pkitest.Leaf{Name: "cp-1", From: time.Now().AddDate(-1, 0, 0), Through: time.Now().Add(-time.Hour)})
+	r.must(r.Write(pkitest.Dir+"etcd/peer.crt", expired.Cert))
+	r.must(r.Write(pkitest.Dir+"etcd/peer.key", expired.Key))
+	r.at["verifying"] = func() error {
+		r.Crash("etcd")
+		return nil
+	}
+	r.must(r.apply(renewal))
+	r.says("is verified")
 }
 
 func TestRenewalLeavesTheKubeletsCredentialsAlone(t *testing.T) {

@@ -247,12 +247,14 @@ func (c *credentialsEdit) awaitRecovery(ctx context.Context) (excused, reasons [
 	}
 	staysDown := func(name string) bool { return slices.Contains(down, name) && !c.wasHealthy(name) }
 	for _, name := range down {
-		lacksEtcd := staysDown(string(host.Etcd))
-		lacksAPIServer := name != string(host.Etcd) && staysDown(string(host.APIServer))
-		if staysDown(name) || (name != kubelet && (lacksEtcd || lacksAPIServer)) {
+		lacksEtcd := name != string(host.Etcd) && staysDown(string(host.Etcd))
+		lacksAPIServer := name != string(host.Etcd) && name != string(host.APIServer) && staysDown(string(host.APIServer))
+		switch {
+		case name != kubelet && (lacksEtcd || lacksAPIServer): // what it lacks is the reason
 			excused = append(excused, name)
-			problem := cmp.Or(v[name].problem, "it is gone")
-			reasons = append(reasons, fmt.Sprintf("%s is not healthy yet: %s", name, problem))
+		case staysDown(name):
+			excused = append(excused, name)
+			reasons = append(reasons, fmt.Sprintf("%s is not healthy yet: %s", name, cmp.Or(v[name].problem, "it is gone")))
 		}
 	}
 	return excused, reasons

@@ -46,7 +46,6 @@ type Edit struct {
 	unknownFlag string          // a flag on which the reader exited, because it has no such flag
 	unchecked   []string        // what the guards of the last preview went on without
 	podsBefore  []runningPod
-	hung        hungParts
 	began       time.Time
 
 	// These describe the write and its verification.
@@ -143,7 +142,6 @@ func (e *Edit) binding(d txn.Direction) (b txn.Binding) {
 // Write implements txn.Target.
 func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	v := e.observe(ctx, d)
-	e.hung.isWritten = true
 	state, err := e.State(ctx)
 	if err != nil {
 		return err

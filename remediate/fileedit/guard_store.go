@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -96,7 +97,7 @@ func (s store) read(ctx context.Context, f func(context.Context, *clientv3.Clien
 // connectsToAny returns an error if each server refuses the connection, or has an invalid certificate.
 // etcd's client would retry until its time is up.
 func connectsToAny(ctx context.Context, servers []string, config *tls.Config) (all error) {
-	ctx, cancel := context.WithTimeout(ctx, askAgainWithin)
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	for _, server := range servers {
 		u, err := url.Parse(server)

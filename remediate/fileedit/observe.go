@@ -101,9 +101,9 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 	v := view{}
 	var wg sync.WaitGroup
 	var mu sync.Mutex
-	check := func(name string, p part, ask func(context.Context, *part) error) {
+	check := func(name string, p part, ask func(*part) error) {
 		wg.Go(func() {
-			if err := e.hung.ask(ctx, name, func(ctx context.Context) error { return ask(ctx, &p) }); err != nil {
+			if err := ask(&p); err != nil {
 				p.problem = err.Error()
 			}
 			p.seen = true
@@ -114,7 +114,7 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 	}
 	w := e.watchlist(d)
 	instances, err := n.instances(ctx, slices.Collect(maps.Values(w.pods))...)
-	check(runtime, part{unit: w.runtimeUnit}, func(ctx context.Context, p *part) error {
+	check(runtime, part{unit: w.runtimeUnit}, func(p *part) error {
 		if p.unit != "" {
 			return cmp.Or(n.probeUnit(ctx, p.unit, p), err)
 		}
@@ -125,7 +125,7 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 			in.running = true
 			in.running = in.probe(ctx) == nil
 		}
-		check(in.pod.Name, in, func(ctx context.Context, p *part) error { return p.probe(ctx) })
+		check(in.pod.Name, in, func(p *part) error { return p.probe(ctx) })
 		if file := in.pod.OnNode(in.pod.Flag("kubeconfig")); file != "" {
 			w.kubeconfigs[file] = true
 		}
@@ -134,19 +134,19 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 				members, _ := n.members(ctx, in.pod) // then they count as not healthy
 				for _, m := range members {
 					if !m.self {
-						check(m.label(in.pod), part{}, func(ctx context.Context, _ *part) error { return n.memberHealth(ctx, in.pod, m) })
+						check(m.label(in.pod), part{}, func(*part) error { return n.memberHealth(ctx, in.pod, m) })
 					}
 				}
 			})
 		}
 	}
 	for file := range w.kubeconfigs {
-		check(access(file), part{}, func(ctx context.Context, _ *part) error {
+		check(access(file), part{}, func(*part) error {
 			_, err := n.askAPI(ctx, file, "/api")
 			return err
 		})
 	}
-	check(kubelet, part{}, func(ctx context.Context, p *part) error { return n.probeKubelet(ctx, p) })
+	check(kubelet, part{}, func(p *part) error { return n.probeKubelet(ctx, p) })
 	wg.Wait()
 	return v
 }

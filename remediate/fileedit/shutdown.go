@@ -34,16 +34,20 @@ func (p part) graceSeconds() uint64 {
 	return drainSeconds
 }
 
-// endShutdown kills an API server whose manifest was replaced, once it has not been ready for the time that its requests get.
+// endShutdown kills the API server that ran before the edit, once its port has been closed for the time that its requests get.
 // The kubelet starts the new one only after that.
-func (w *healthWatch) endShutdown(ctx context.Context, in part) {
-	isLeaving := w.stale[in.sandbox] && in.running && !in.ok() && w.view[kubelet].ok()
+func (w *healthWatch) endShutdown(ctx context.Context, name string) {
+	in, before := w.view[name], w.before[name]
+	if !in.running || in.process != before.process || in.ok() || in.graceSeconds() != drainSeconds {
+		return
+	}
+	address, _ := addressesOf(before.pod)
 	switch {
-	case !isLeaving, in.graceSeconds() != drainSeconds:
-		w.leavingSince = time.Time{}
-	case w.leavingSince.IsZero():
-		w.leavingSince = time.Now()
-	case time.Since(w.leavingSince) >= drainSeconds*time.Second:
+	case !w.view[kubelet].ok(), listens(ctx, []string{"https://" + address}):
+		w.closedSince = time.Time{}
+	case w.closedSince.IsZero():
+		w.closedSince = time.Now()
+	case time.Since(w.closedSince) >= drainSeconds*time.Second:
 		// If this fails, the kubelet kills it after the grace period.
 		_ = w.node.runtime(func(conn cri.Conn) error { return conn.Stop(ctx, in.process, 0) })
 	}

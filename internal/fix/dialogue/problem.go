@@ -54,15 +54,11 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		hasStatePlan := func(rep *report.Report, p report.Problem) bool {
 			return isNamed(p, id) && len(p.Plans) > 0 && !proof.Of(rep, p).NeedsWindow
 		}
-		if p, isSettled, err := l.findWithOrWithoutRoutes(ctx, id, glance, hasStatePlan, hasStatePlan); isSettled || err != nil {
+		if p, isSettled, err := l.findInView(ctx, id, glance, hasStatePlan); isSettled || err != nil {
 			return p, err
 		}
 	}
-	isSame := func(_ *report.Report, p report.Problem) bool { return isNamed(p, id) }
-	hasChoice := func(_ *report.Report, p report.Problem) bool {
-		return isNamed(p, id) || (l.Interactive && len(p.Plans) > 0)
-	}
-	p, _, err := l.findWithOrWithoutRoutes(ctx, id, l.View, hasChoice, isSame)
+	p, _, err := l.findInView(ctx, id, l.View, func(*report.Report, report.Problem) bool { return true })
 	if err == nil && p.ID == "" {
 		err = fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
@@ -70,27 +66,28 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 	return p, err
 }
 
-// A problemTest says whether a problem of a report is what the operator has asked for.
-type problemTest func(*report.Report, report.Problem) bool
-
-// findWithOrWithoutRoutes returns the problem with an ID, or the zero value. A report's command has the routes that its plan
-// needs, and a diagnosis with those may see more than the report did. So it is repeated without them, unless it has settled the matter.
-func (l *Loop) findWithOrWithoutRoutes(
-	ctx context.Context, id string, view run.DoctorOptions, settlesWith, settlesWithout problemTest,
+// findInView returns the problem with an ID, or the zero value. A report's command has the routes that its plan needs,
+// and a diagnosis with those may see more than the report did. So it is repeated without them if it lacks the plan,
+// unless a person can choose from the plans that it has found for the same problem.
+func (l *Loop) findInView(
+	ctx context.Context, id string, view run.DoctorOptions, settles func(*report.Report, report.Problem) bool,
 ) (_ report.Problem, isSettled bool, _ error) {
 	if err := l.diagnose(ctx, view); err != nil {
 		return report.Problem{}, false, err
 	}
 	p, found := findNamed(l.latest, id)
-	if isSettled = found && settlesWith(l.latest, p); isSettled || view.Route().IsZero() || (found && isNamed(p, id)) {
-		return p, isSettled, nil
+	if found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0)) {
+		return p, settles(l.latest, p), nil
+	}
+	if view.Route().IsZero() {
+		return p, false, nil
 	}
 	rep, err := l.see(ctx, withoutRoutes(view))
 	if err != nil { // the wider diagnosis stands
 		return p, false, nil
 	}
 	other, found := findNamed(rep, id)
-	if !found || !settlesWithout(rep, other) {
+	if !found || !isNamed(other, id) || !settles(rep, other) {
 		return p, false, nil
 	}
 	l.noteWiderDiagnosis()

@@ -44,3 +44,12 @@ func TestAPlanThatOnlyTheReportsViewHasNeedsNoWindow(t *testing.T) {
 	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, edit)
 }
+
+func TestAPersonGetsThePlanOfTheWiderDiagnosis(t *testing.T) {
+	const better = "revert 123456"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("manifest etcd --untab --ssh=cp-1")}, cure: better, overSSH: []report.Remedy{step(better)}})
+	s := c.session(t, true, "y")
+	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
+	s.expect(proof.Fixed, false, "The plan has changed")(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t, better)
+}

@@ -142,6 +142,13 @@ func (n *Node) SetMembers(healthy ...bool) {
 	n.members = healthy
 }
 
+// Crash makes a pod's container exit, and stay in back-off until it is removed.
+func (n *Node) Crash(name string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.pods[name].backsOff = true
+}
+
 // SetStuck makes the kubelet keep its pods when their manifests change, as one does that has never reached the API server.
 func (n *Node) SetStuck(isStuck bool) {
 	n.mu.Lock()
