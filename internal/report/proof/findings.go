@@ -90,12 +90,14 @@ func (x *Proof) addLastResort(symptoms []Finding) {
 
 func (x Proof) isTested(f Finding) bool { return !f.Logged || x.ReadsLogs }
 
-// isRate reports whether the finding may rest on two samples of metrics.
+// isRate reports whether the finding may rest on two samples of metrics. One about pods rests on their state,
+// even if its check also reads the scheduler's metrics.
 func (f Finding) isRate() bool {
 	isSampled := func(name collectors.SourceName) bool {
 		return strings.HasPrefix(string(name), string(collectors.Scrape))
 	}
-	return !trait.Has(f.Condition, trait.Instant) && slices.ContainsFunc(f.ReadFrom.Data, isSampled)
+	isState := trait.Has(f.Condition, trait.Instant) || f.Target.Component == collectors.Pods
+	return !isState && slices.ContainsFunc(f.ReadFrom.Data, isSampled)
 }
 
 // isShownBy reports whether a later finding is the same trouble. One check can give another cause the same target. For

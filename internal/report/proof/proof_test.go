@@ -274,3 +274,15 @@ func TestALoggedProblemIsALeftoverOnlyIfItsErrorsPrecedeTheRepair(t *testing.T) 
 		}
 	}
 }
+
+func TestOnlyAFindingThatMayRestOnARateNeedsAWindow(t *testing.T) {
+	for component, want := range map[collectors.Component]bool{collectors.Scheduler: true, collectors.Pods: false} {
+		before := at(-time.Minute).problem("stuck", "some-check").with(func(r *report.Report) {
+			r.Problems[0].Target.Component, r.Findings[0].Target.Component = component, component
+			r.Findings[0].ReadFrom.Data = []collectors.SourceName{collectors.SourceName(collectors.Scrape)}
+		})
+		if got := before.proof(t).NeedsWindow; got != want {
+			t.Errorf("a finding about %s needs a window: %t", component, got)
+		}
+	}
+}
