@@ -205,7 +205,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		}
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {
 			w.Status = old.Status
-			p.Notes = append(p.Notes, e.Entry.Target+": this "+w.disturbance(old))
+			if effect := w.disturbance(old); effect != noDisturbance || e.Detail != Brief {
+				p.Notes = append(p.Notes, e.Entry.Target+": this "+effect)
+			}
 			if d == txn.Forward {
 				e.Available = old.available()
 				if e.rollout, err = e.startRollout(ctx, old); err != nil {

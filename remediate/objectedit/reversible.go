@@ -111,5 +111,8 @@ func (e *Edit) UndoLimit(ctx context.Context) string {
 	if _, err := e.put(ctx, x, txn.Back, dryRun); err != nil {
 		return "an undo may be impossible, as its dry run fails: " + err.Error()
 	}
+	if e.Detail == Brief { // the plan's preview has said it
+		return ""
+	}
 	return x.undoLimit()
 }

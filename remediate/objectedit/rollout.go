@@ -109,8 +109,10 @@ func (w *workload) disturbance(old *workload) string {
 	case !w.rolls(old) && !equal(w.Spec.Template, old.Spec.Template):
 		return "restarts no replica: the rollout is paused or OnDelete, so the new template is not tried"
 	}
-	return "restarts no running replica"
+	return noDisturbance
 }
+
+const noDisturbance = "restarts no running replica"
 
 // A rollout follows a workload from before its edit.
 type rollout struct {
