@@ -143,6 +143,9 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	if isDown || (d == txn.Forward && e.hasRefusedLogin()) || e.isUnfinished || e.kind.exerciseNeeds(e.before, d).isOutage {
 		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name != setup.TryRunningPods })
 	}
+	if d == txn.Forward && e.blocksNewPods() {
+		names = slices.DeleteFunc(names, func(name exercise.Name) bool { return name == setup.TryStartPods || name == setup.TrySchedule })
+	}
 	if len(names) > 0 && e.node.Passing != nil {
 		e.node.Passing("checking what works before the change")
 	}
@@ -154,10 +157,7 @@ func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 
 // WasDown implements txn.Outage. A program whose kubeconfig is refused does no work, although it passes its probes.
 func (e *Edit) WasDown() bool {
-	if e.kindName == edit.CNI { // its plan requires a configuration with which no pod starts
-		return true
-	}
-	if config, ok := e.kind.(*componentConfigEdit); ok && config.addsDefaultProfile(txn.Forward) {
+	if e.blocksNewPods() {
 		return true
 	}
 	works := func(name string) bool { return e.before[name].ok() && !e.cannotLogIn(name) }
@@ -166,6 +166,12 @@ func (e *Edit) WasDown() bool {
 		affected = e.kind.readers(e.before)
 	}
 	return len(affected) > 0 && !slices.ContainsFunc(affected, works)
+}
+
+// blocksNewPods reports whether the previous content lets no ordinary pod start. The plan of a CNI edit requires that.
+func (e *Edit) blocksNewPods() bool {
+	config, isConfig := e.kind.(*componentConfigEdit)
+	return e.kindName == edit.CNI || (isConfig && config.addsDefaultProfile(txn.Forward))
 }
 
 func (e *Edit) cannotLogIn(name string) bool {

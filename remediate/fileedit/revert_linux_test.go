@@ -14,6 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
+	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -374,5 +375,18 @@ func TestAFlagIsRemovedFromEveryFile(t *testing.T) {
 	r.must(r.revert(serviceFile("kubelet", edit.RemoveFlag, "fatal")))
 	if text := r.text(extraArgs) + r.text(kubeletDropIn); strings.Contains(text, "fatal") {
 		t.Errorf("the flag is still in:\n%s", text)
+	}
+}
+
+func TestNoPodIsTriedBeforeTheRepairOfACNIConfiguration(t *testing.T) {
+	const leftover = "/etc/cni/net.d/00-gone.conflist"
+	r := newServiceRig(t, leftover, `{"plugins": [{"type": "gone"}]}`, "/opt/cni/bin/ptp", "")
+	r.must(r.Write(networkConfig, `{"plugins": [{"type": "ptp"}]}`))
+	e, err := r.node().Plan(t.Context(), &edit.File{Kind: edit.CNI, Changes: []edit.Change{{Op: edit.RemoveLeftover, Name: leftover}}})
+	r.must(err)
+	r.must(e.Run(t.Context(), r.runner))
+	// The simulated node would start a pod even before the edit.
+	if slices.Contains(e.worked, setup.TryStartPods) || !slices.Contains(e.worked, setup.TryNodeReady) {
+		t.Errorf("these were tried before the edit: %q", e.worked)
 	}
 }
