@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -51,8 +52,11 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 	if !l.View.Source.WindowSet {
 		glance := l.View
 		glance.Source.Window, glance.Source.WindowSet = stateWindow, true
+		glance.Source.Timeout = min(glance.Source.Timeout, glanceLimit)
 		hasStatePlan := func(rep *report.Report, p report.Problem) bool {
-			return isNamed(p, id) && len(p.Plans) > 0 && !proof.Of(rep, p).NeedsWindow
+			x := proof.Of(rep, p)
+			mayLackTests := wasCutShort(rep, glance) && !x.IsOutage // the test of an outage is the canary
+			return isNamed(p, id) && len(p.Plans) > 0 && !x.NeedsWindow && !mayLackTests
 		}
 		if p, isSettled, err := l.findInView(ctx, id, glance, hasStatePlan); isSettled || err != nil {
 			return p, err
@@ -64,6 +68,13 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, err
+}
+
+// glanceLimit keeps an API server that is slow from delaying the diagnosis that follows, which has a window.
+const glanceLimit = 10 * time.Second
+
+func wasCutShort(rep *report.Report, view run.DoctorOptions) bool {
+	return view.Source.Timeout > 0 && rep.DurationSeconds >= view.Source.Timeout.Seconds()
 }
 
 // findInView returns the problem with an ID, or the zero value. A report's command has the routes that its plan needs,
@@ -79,7 +90,7 @@ func (l *Loop) findInView(
 	if found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0)) {
 		return p, settles(l.latest, p), nil
 	}
-	if view.Route().IsZero() {
+	if view.Route().IsZero() || (view.Source.Timeout < l.View.Source.Timeout && wasCutShort(l.latest, view)) {
 		return p, false, nil
 	}
 	rep, err := l.see(ctx, withoutRoutes(view))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -52,4 +53,25 @@ func TestAPersonGetsThePlanOfTheWiderDiagnosis(t *testing.T) {
 	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
 	s.expect(proof.Fixed, false, "The plan has changed")(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, better)
+}
+
+func TestAFirstLookAtASlowClusterIsCutShortAndNotUsed(t *testing.T) {
+	const edit = "object a/1 --delete"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(edit)}, cure: edit})
+	s := c.session(t, false)
+	s.DryRun = true
+	s.View.Source.Timeout = time.Minute
+	var limits []time.Duration
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		limits = append(limits, view.Source.Timeout)
+		rep, err := c.diagnose(ctx, view)
+		rep.DurationSeconds = view.Source.Timeout.Seconds()
+		return rep, err
+	}
+	if _, err := s.Problem(t.Context(), c.planID()); err != nil {
+		t.Fatal(err)
+	}
+	if want := []time.Duration{glanceLimit, time.Minute}; !slices.Equal(limits, want) {
+		t.Errorf("the diagnoses had the limits %s, want %s", limits, want)
+	}
 }

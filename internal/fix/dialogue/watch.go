@@ -147,7 +147,7 @@ func (w *watch) mayReconnect() bool {
 }
 
 func (w *watch) reasonToWait() string {
-	if w.mayReconnect() {
+	if w.mayReconnect() && w.proof.Latency == nil {
 		return ", as kubelets and controllers need up to a minute to reconnect"
 	}
 	return ""
