@@ -34,6 +34,10 @@ func (s *Sampler) ownerOf(p *process) host.Owner {
 	if p.owner == nil {
 		b, _ := s.read(s.node.config.Proc + "/" + strconv.Itoa(p.pid) + "/cgroup") // it may have exited
 		p.owner = new(ownerIn(string(b)))
+		// A process that exits has left its cgroup. No child of a pod's process runs outside that pod.
+		if *p.owner == (host.Owner{}) && p.parent != nil {
+			p.owner.Pod = s.ownerOf(p.parent).Pod
+		}
 	}
 	return *p.owner
 }

@@ -120,6 +120,10 @@ func TestSamplerAttributesToProcesses(t *testing.T) {
 			[][]p{{systemd(0, 0, 0), shim(0, 0, 0), pause}, {systemd(0, 0, 0), shim(80, 20, 1), pause}},
 			[]host.User{{Parent: "containerd-shim", ParentPID: 30, Brief: true, Owner: pod, Written: 80 * mib, CPU: 0.2}},
 		},
+		"a process that is exiting belongs to its parent's pod": {
+			[][]p{{pause}, {pause, {pid: 40, ppid: 31, start: 40, name: "dd", cgroup: "/", written: 100}}},
+			[]host.User{{Name: "dd", PID: 40, Parent: "pause", ParentPID: 31, Owner: pod, Written: 100 * mib}},
+		},
 		"workers are added up": {
 			[][]p{{sh(0, 0, 0)}, {sh(0, 0, 0), child("a) R (b", 20, 10, 0, 400), child("a) R (b", 21, 10, 0, 400)}},
 			[]host.User{{Name: "a) R (b", Parent: "sh", ParentPID: 10, Owner: backup, CPU: 8}},
