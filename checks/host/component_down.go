@@ -98,7 +98,7 @@ func componentDown(p *checks.Pass) {
 func reportRunning(p *checks.Pass, n host.Node, x program.Program) {
 	t, process := roleTarget(p, x.Role), x.Processes[0]
 	last, _ := x.LastExit()
-	if last.Starts <= 1 || p.Now().Sub(last.At) >= backOff || predatesBoot(n, last) {
+	if last.Starts <= 1 || last.Replaced || p.Now().Sub(last.At) >= backOff || predatesBoot(n, last) {
 		p.OK(t, "running for %s", age(p, process)).Saw(host.Nodes, "pid", fmt.Sprint(process.PID), "", "").
 			Mark(roleMarks(n, x.Role)...)
 		return

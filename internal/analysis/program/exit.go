@@ -34,6 +34,8 @@ type Exit struct {
 	Reason, Message string
 	// Stale says that the runtime has missed a later exit: it lists a running container that has no process.
 	Stale bool
+	// Replaced says that a new pod runs in its place, as after an edit of the manifest.
+	Replaced bool
 }
 
 // LastExit returns how the program last ended. A unit or a child process has an exit only while it is down, because its log
@@ -59,6 +61,8 @@ func (p Program) containerExit() (Exit, bool) {
 		Code: c.Exit, At: c.Finished, InContainer: true, Started: c.Started, Starts: c.Attempt + 1, Reason: c.Reason, Message: c.Message,
 		Stale: !p.Runs() && p.facts.Runtime.Runs(p.Role),
 	}
+	newest := p.facts.Runtime.Of(p.Role)[0]
+	e.Replaced = newest.State == host.Running && newest.Attempt == 0 && newest.Created.After(c.Finished)
 	if c.Reason == "OOMKilled" {
 		e.Ending = OOMKilled
 	}
