@@ -15,7 +15,9 @@ run:
       kubectl label namespace team pod-security.kubernetes.io/enforce=privileged
       kubectl create clusterrolebinding batch-scheduler --clusterrole=cluster-admin --serviceaccount=team:default
       kubectl -n team create configmap batch-scheduler --from-literal=config.yaml='
-        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: batch}]}'
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles: [{schedulerName: batch}]'
       image=$(kubectl -n kube-system get pod kube-scheduler-cp-1 -o jsonpath='{.spec.containers[?(@.name=="kube-scheduler")].image}')
       kubectl apply -f - <<END
       apiVersion: apps/v1
@@ -50,6 +52,8 @@ undo:
   - node: workstation
     script: |
       kubectl -n team create configmap batch-scheduler --dry-run=client -o json --from-literal=config.yaml='
-        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: batch}],
-        leaderElection: {resourceName: batch-scheduler}}' | kubectl replace -f -
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles: [{schedulerName: batch}]
+        leaderElection: {resourceName: batch-scheduler}' | kubectl replace -f -
       kubectl -n team delete pods -l app=batch-scheduler --wait=false
