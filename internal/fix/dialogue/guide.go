@@ -94,8 +94,10 @@ func (l *Loop) isOver(p report.Problem) bool {
 	if proof.IsAftermath(p) || l.success == nil {
 		return proof.IsAftermath(p)
 	}
+	x := l.success.proof
 	_, wasThere := findProblem(l.success.before, p.ID)
-	return (!wasThere || p.ID == l.success.proof.ID) && l.success.proof.IsLeftover(l.latest, p, l.success.at)
+	mayBeEcho := !wasThere || p.ID == x.ID || x.HasTestedAllOf(l.latest, p)
+	return mayBeEcho && x.IsLeftover(l.latest, p, l.success.at)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

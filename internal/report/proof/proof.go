@@ -93,7 +93,8 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 }
 
 // IsLeftover reports whether a problem of the report after a passed proof is only an echo of the repair. It then rests on
-// the repair's own change, or on errors that are still in a log. Only a problem that is new or the repaired one can be.
+// the repair's own change, or on errors that are still in a log. Only a problem that is new or the repaired one can be,
+// or one for which [Proof.HasTestedAllOf] holds.
 func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Time) bool {
 	basis := rep.BasisOf(p)
 	isPresent := func(r report.Reading) bool {
@@ -105,6 +106,14 @@ func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Ti
 	}
 	isCauseOver := p.Condition == condition.ConfigChanged || !slices.ContainsFunc(basis.Causes, isPresent)
 	return isCauseOver && (p.ID == x.ID || !slices.ContainsFunc(basis.Symptoms, isPresent))
+}
+
+// HasTestedAllOf reports whether a problem is an outage of only such functions as the proof tests.
+// For example, the errors of a kubelet that could not start are a problem of their own beside the file that it lacked.
+func (x Proof) HasTestedAllOf(rep *report.Report, p report.Problem) bool {
+	stopped := rep.StoppedFunctions(p)
+	isUntested := func(f function.Function) bool { return !slices.Contains(x.Functions, f) }
+	return len(stopped) > 0 && !slices.ContainsFunc(stopped, isUntested)
 }
 
 // IsAftermath reports whether a problem is only what an outage has left behind, such as a count of restarts.

@@ -286,3 +286,19 @@ func TestOnlyAFindingThatMayRestOnARateNeedsAWindow(t *testing.T) {
 		}
 	}
 }
+
+func TestAProofHasTestedOnlyTheOutageOfItsOwnFunctions(t *testing.T) {
+	x := at(-time.Minute).problem("file", "credential-invalid").function(function.StartPods, function.Fails).proof(t)
+	for name, c := range map[string]struct {
+		after *state
+		want  bool
+	}{
+		"the same function": {at(time.Second).problem("log", "log-start").function(function.StartPods, function.Fails), true},
+		"another function":  {at(time.Second).problem("log", "log-start").function(function.DNS, function.Fails), false},
+		"no outage":         {at(time.Second).problem("log", "log-start"), false},
+	} {
+		if got := x.HasTestedAllOf(&c.after.Report, c.after.Problems[0]); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
