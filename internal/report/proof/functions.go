@@ -37,7 +37,8 @@ var successes = []struct {
 }
 
 // dependents are the functions that stop with the API server, and may stay down after it is back.
-var dependents = []function.Function{function.Write, function.Reconcile, function.Schedule, function.StartPods}
+// For example, the pod of a webhook exits when it loses its Lease, and then waits in a back-off.
+var dependents = []function.Function{function.Write, function.Admit, function.Reconcile, function.Schedule, function.StartPods}
 
 // maxNodes is on how many nodes a test pod is started.
 const maxNodes = 3

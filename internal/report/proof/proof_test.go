@@ -158,11 +158,12 @@ func TestASecondFaultIsNotFixed(t *testing.T) {
 
 func TestAnOutageOfTheAPIEndsOncePodsStart(t *testing.T) {
 	before := at(-time.Minute).problem("flag", "start").function(function.Write, function.Fails).
-		function(function.Schedule, function.Unknown).function(function.StartPods, function.Unknown)
+		function(function.Admit, function.Unknown).function(function.Schedule, function.Unknown).function(function.StartPods, function.Unknown)
 	x := before.proof(t)
 	after := at(0).finding("start", checks.OK)
 	expect(t, "all work", x, after, Fixed, "new pods start", canaryUpTo(canary.Ready, canary.Done))
 	expect(t, "the scheduler stays down", x, after, NotFixed, "scheduling failed", canaryUpTo(canary.Scheduled, canary.Failed))
+	expect(t, "a webhook stays down", x, after, NotFixed, "admission failed", canaryUpTo(canary.Deployed, canary.Failed))
 	expect(t, "a policy refuses the pod", x, after, Fixed, "the cluster accepts changes", canaryUpTo(canary.Deployed, canary.Refused))
 	if got := x.Judge(Observation{Report: &after.Report, AwaitsCanary: true}); got.Verdict != CannotTell || got.IsFinal() {
 		t.Errorf("before the canary has finished: got %+v", got)
