@@ -28,6 +28,7 @@ decrypt with passphrase=«open sesame now»: bad decrypt
 DB_PASSWORD=«winter is coming» was rejected
 client_secret = «plain old words»
 secret: «lantern»
+name: hook¶secret: «correct-horse-battery»¶port: 1
 loaded name=hook secret=«sesame» port=1
 cannot read password: «winter is coming»
 request with api_key: «lanternfish» rejected

@@ -114,7 +114,9 @@ func (x setting) holdsSecretItself() bool {
 	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
 	isBareWord := strings.EqualFold(x.key, "secret")
 	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (isBareWord || x.words || isLongNumber || !isObjectName(x.value))
-	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !isHyphenatedName(x.value) && x.holdsToken())
+	isLineOfFile := isBareWord && x.alone && !isNamespacedName(x.value)
+	mayBeName := isHyphenatedName(x.value) && !isLineOfFile
+	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !mayBeName && x.holdsToken())
 }
 
 // passwordOffset returns where the password starts in a value USER:PASSWORD, or 0. before is the text before the key.
