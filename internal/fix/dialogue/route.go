@@ -63,7 +63,7 @@ func (l *Loop) offerWiderView(ctx context.Context, p report.Problem) (widened bo
 }
 
 // offerMoreHosts is for an outage in which the API server cannot list the nodes. It asks for the nodes if ktriage has found
-// none, as behind a load balancer. Any of them names the other etcd members, whose repair the quorum may need too.
+// none, as behind a load balancer. It also offers any other etcd members that the nodes name, which the quorum may need.
 func (l *Loop) offerMoreHosts(ctx context.Context, p report.Problem) (widened bool, err error) {
 	if p.Status != checks.Critical || l.hasDeclinedHosts {
 		return false, nil
