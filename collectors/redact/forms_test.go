@@ -39,7 +39,7 @@ q=%7B%22token%22%3A%20%22§%22%7D
 user\u003da password\u003d§ port\u003d1
 password\u003d\u0027§\u0027 and token\u003d§
 password\u003d\"§\" port\u003d1
-/api/v1/secrets?fieldSelector=metadata.name%3Ddefault-token%2Ctype%3Da&labelSelector=secret%3Ddb-1
+/api/v1/secrets?fieldSelector=metadata.name%3Ddefault-token%2Ctype%3Da&labelSelector=secretName%3Ddb-1
 https://10.0.0.1:6443/apis/users/oidc%3Ajane%40example.com; registry%3A5000%2Fa%40sha256%3A4f9a
 invalid%20bearer%20token%20has%20expired; password%3D%24%7BPW%7D
 {"password%22:":12345,"token%3D%22§":1}

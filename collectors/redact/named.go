@@ -53,15 +53,16 @@ func named(s string, from, to int) span {
 	if start >= end {
 		return span{}
 	}
-	v, whole := s[start:end], end
+	v, masked := s[start:end], end
 	if isPlaceholder(v) || isPath(v) || isFileName(v) {
 		return span{}
 	}
 	key := keyStart(s, from, to)
 	isFirst := (how == colon || how == assigned) && isBlank(byteAt(s, at-1)) && startsLine(s, key)
 	if !quoted && (how == colon || how == assigned) && mayHaveSpaces(c, v, isFirst) {
-		whole = phraseEnd(s, end, isFirst)
+		masked = phraseEnd(s, end, isFirst)
 	}
+	whole := endBeforeFailure(s, end, masked)
 	isError := how == colon && !quoted && (continuesError(s, key, start, end, whole) || whole > end && namesObject(s, from, to))
 	if isNotValue(strings.TrimRight(v, ".:")) && (whole == end || isError) {
 		return span{}
@@ -129,9 +130,9 @@ func named(s string, from, to int) span {
 		return span{}
 	}
 	if quoted && c != cookie && (s[at-1] == '[' || s[at-1] == '{') {
-		whole = listEnd(s, s[at:start], end)
+		masked = listEnd(s, s[at:start], end)
 	}
-	return span{start, max(end, whole), kind}
+	return span{start, max(end, masked), kind}
 }
 
 // listEnd returns the end of the last value on a list's line, given the quote and the end of its first.
@@ -170,7 +171,7 @@ func mayHaveSpaces(c class, first string, keyStartsLine bool) bool {
 	case token:
 		return keyStartsLine || !looksGenerated(first)
 	case secretOrName:
-		return !isHyphenatedName(first) && (keyStartsLine || !looksGenerated(first))
+		return !isNamespacedName(first) && (keyStartsLine || !looksGenerated(first))
 	}
 	return c == password
 }

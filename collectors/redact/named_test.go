@@ -111,7 +111,7 @@ secret="«open sesame»"
 secret: «48151623»
 webhook_secret: «open sesame»
 secret: «regcred»
-secret: shop-db created
+secret: «open-sesame twice»
 using secret: shop/db for the registry
 updated secret: regcred in namespace shop
 error creating secret: Internal error occurred: failed calling webhook

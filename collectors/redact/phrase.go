@@ -64,7 +64,7 @@ func startsPosition(s string, i int) bool {
 }
 
 // phraseEnd returns the end of an unquoted value of several words, given the end of its first. The value ends with
-// its line or quotation, and before the next field, a flag, a bracket, a comment, a line number or a report of a failure.
+// its line or quotation, and before the next field, a flag, a bracket, a comment or a line number.
 // A comma, a semicolon or a dash ends it too, unless the key starts the line.
 func phraseEnd(s string, end int, keyStartsLine bool) int {
 	for {
@@ -81,12 +81,23 @@ func phraseEnd(s string, end int, keyStartsLine bool) int {
 		}
 		from := skip(s, gap, func(c byte) bool { return c == ' ' })
 		to := bareEnd(s, from)
-		if from == gap || from == to || strings.IndexByte(`-/\(<>|&#`, s[from]) >= 0 || startsField(s, from) || startsFailure(s, from) ||
+		if from == gap || from == to || strings.IndexByte(`-/\(<>|&#`, s[from]) >= 0 || startsField(s, from) ||
 			startsPosition(s, from) || (gap > end && byteAt(s, to) == ':') {
 			return end
 		}
 		end = to
 	}
+}
+
+// endBeforeFailure returns the end of the phrase s[:end], without a report of a failure that starts after from.
+// Such a report helps to tell an error from a value. It may still be part of a passphrase, so it is masked with the value.
+func endBeforeFailure(s string, from, end int) int {
+	for i := from; i < end; i++ {
+		if s[i] == ' ' && startsFailure(s, i+1) {
+			return from + len(strings.TrimRight(s[from:i], " ,;-"))
+		}
+	}
+	return end
 }
 
 // continuesError tells the next link of an error chain from a value, after a secret's name at key and a colon.

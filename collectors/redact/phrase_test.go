@@ -11,7 +11,7 @@ func TestTheWholeValueAfterASecretsNameIsMasked(t *testing.T) {
 	checkQuotes(t, `cannot parse the line password: «changeme»
 bad setting password: «changeme» (line 3)
 config has password: «changeme», port: 5432
-login as ops with password: «changeme» failed: code 49
+login as ops with password: «changeme failed»: code 49
 cannot bind with bindPW: «lantern»: code 49
 loaded {User:ops Password:«secret» Port:5432}
 password=«a b c»
@@ -25,16 +25,22 @@ passphrase: «the quick brown fox»
 key: ops¶passphrase: «Well, it's my own; really» # rotate¶port: 1
 decrypt with passphrase=«open sesame now»: bad decrypt
 --key-passphrase=«open sesame now» --port=1
-DB_PASSWORD=«winter is coming» was rejected
+DB_PASSWORD=«winter is coming was rejected»
 client_secret = «plain old words»
 secret: «lantern»
 name: hook¶secret: «correct-horse-battery»¶port: 1
 loaded name=hook secret=«sesame» port=1
+loaded name=hook secret=«open-sesame» port=1
+bad entry {name: hook, secret: «open-sesame now», port: 1}
+loaded hook_secret=«open-sesame» port=1
+password=«open sesame not today»
+login with passphrase: «never too late to mend», port: 1
+api_key=«lantern unknown harbour» region=eu
 cannot read password: «winter is coming»
-request with api_key: «lanternfish» rejected
+request with api_key: «lanternfish rejected»
 bad value for client-secret: «open sesame»
 bad value for db-password: «open sesame»
-the API key: «lanternfish» was rejected
+the API key: «lanternfish was rejected»
 Client Secret = «open sesame»
 password=«open,sesame»
 (password: «open(sesame) now»)

@@ -106,7 +106,7 @@ func (x setting) cannotNameSecret() bool {
 }
 
 // holdsSecretItself decides for a key such as webhook_secret. Kubernetes refers to a Secret in
-// flags and in camel case. It does not use underscores or the syntax of INI. After the bare word, one word may be either.
+// flags and in camel case. It does not use underscores or the syntax of INI. After the bare word, it prints NAMESPACE/NAME.
 // Whatever the key, a value that no Secret could have as its name is the secret.
 func (x setting) holdsSecretItself() bool {
 	isForeign := x.spaced || strings.Contains(x.key, "_")
@@ -114,8 +114,7 @@ func (x setting) holdsSecretItself() bool {
 	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
 	isBareWord := strings.EqualFold(x.key, "secret")
 	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (isBareWord || x.words || isLongNumber || !isObjectName(x.value))
-	isLineOfFile := isBareWord && x.alone && !isNamespacedName(x.value)
-	mayBeName := isHyphenatedName(x.value) && !isLineOfFile
+	mayBeName := isNamespacedName(x.value) || (isHyphenatedName(x.value) && !isBareWord && !strings.Contains(x.key, "_"))
 	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !mayBeName && x.holdsToken())
 }
 

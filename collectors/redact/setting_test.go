@@ -95,6 +95,7 @@ rootpw «lantern»
 user ops insecure-password «lantern77»
 secret = «lantern»
 webhook_secret: «lantern»
+webhook_secret = "«open-sesame»"; secret="«open-sesame»"
 cannot bind with bindPW: «Lantern77»: code 49
 «open-sesame»,ops,7,"system:masters"
 a¶«lantern77»,ops,u-7,"dev,qa"¶«lantern78»,ops,ops,system:masters
@@ -113,7 +114,7 @@ api-token   kubernetes.io/service-account-token   3   5d
 web-5d8f7-x72pw worker01 web-5d8f7-x2pwd: worker01
 open /etc/app/db_password errno13
 imagePullSecret: regcred01
-existingSecret = "postgres15"; webhook_secret = "shop-hook-1"; secret="shop-db"
+existingSecret = "postgres15"; webhookSecret = "shop-hook-1"; secret="shop/db"
 ClusterSecret "shop-db-1" is not ready
 auth system:node:worker01; auth=ldap.example.com:636; auth https://a.example:8443/v3; credentials arn:aws:iam::1:role/a1
 waiting for [*v1.Secret *v1.Node]

@@ -85,7 +85,7 @@ kubectl --user system:admin get pods; kubectl create rolebinding a --user=system
 curl -H "Authorization: Bearer $TOKEN"; --token=$(cat f) --password <password> --token TOKEN; etcdctl --user root:$PW
 set ETCDCTL_PASSWORD or --etcd-password; the --token flag is required; --token or --token-file; PASS: Throughput is 150 writes/s
 mysql -p k3s; mysql -uroot -p -h db; mysql --port 3306 && docker run -p 8080:80 a; sshpass -f f ssh -p 2222 a; docker login r; mkdir -p a1/b2; kubectl logs mysql -p a
-login failed: kubectl patch a -p {}; <password></password> <token>${TOKEN}</token> <secret>db-credentials</secret>
+login failed: kubectl patch a -p {}; <password></password> <token>${TOKEN}</token> <secretName>db-credentials</secretName>
 failed authorization: webhook denied the request; Authorization: Unauthorized; authorization.k8s.io/v1; "bypass=allowed"`) {
 		for _, s := range []string{s, strconv.Quote(s)} {
 			if got := Text(s); got != s {
