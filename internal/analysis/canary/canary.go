@@ -74,6 +74,8 @@ type Result struct {
 	// PreemptedOn is the node on which the scheduler preempted pods for the canary, despite the dry runs.
 	PreemptedOn string `json:"preemptedOn,omitempty"`
 	Revision    int    `json:"revision,omitempty"` // of the prober that decided the outcomes
+	// Candidates are the nodes from which the scheduler could choose.
+	Candidates []string `json:"candidates,omitempty"`
 }
 
 // Step returns how a stage went. One that is not recorded was skipped.

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -414,6 +415,37 @@ func TestTheTestPodDecides(t *testing.T) {
 		}
 		text := map[proof.Verdict]string{proof.Fixed: "FIXED  Controllers act on changes", proof.NotFixed: "NOT FIXED  The test of controllers failed: no pod"}
 		s.expect(want, false, "a one-pod Deployment in namespace default", text[want])(s.Problem(t.Context(), c.planID()))
+	}
+}
+
+func TestAnOutageOfTheAPIServerIsOverOnceEachKubeletStartsAPod(t *testing.T) {
+	for lateNode, want := range map[string]proof.Verdict{"": proof.Fixed, "cp-3": proof.NotFixed} {
+		var mu sync.Mutex
+		var tried []string
+		l := &Loop{Cluster: func() (none sequence.Cluster) { return none }}
+		x := proof.Proof{Functions: []function.Function{function.StartPods}, KubeletsReconnect: true}
+		l.RunCanary = func(_ context.Context, stages []canary.Stage, node string) canary.Result {
+			result := canary.Result{Node: cmp.Or(node, "cp-2"), Candidates: []string{"cp-1", "cp-2", "cp-3", "cp-4"}}
+			for _, stage := range stages {
+				result.Steps = append(result.Steps, canary.Step{Stage: stage, Outcome: canary.Done})
+			}
+			if result.Node == lateNode {
+				result.Steps[len(stages)-1].Outcome = canary.Failed
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			tried = append(tried, result.Node)
+			return result
+		}
+		trial := l.startTrial(t.Context(), x)
+		<-trial.finished()
+		trial.stop()
+		seen := proof.Observation{Report: new(report.Report)}
+		seen.Canaries, _ = trial.results()
+		slices.Sort(tried)
+		if got := x.Judge(seen).Verdict; got != want || !slices.Equal(slices.Compact(tried), []string{"cp-1", "cp-2", "cp-3"}) {
+			t.Errorf("with the late node %q: got %s after pods on %v, want %s after three", lateNode, got, tried, want)
+		}
 	}
 }
 

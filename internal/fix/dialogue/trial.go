@@ -38,11 +38,17 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 	var running sync.WaitGroup
 	var left []canary.Result
 	running.Go(func() {
+		nodes := x.Nodes
 		for {
-			results := l.runCanaries(ctx, x)
+			results := l.runCanaries(ctx, x.Stages(), nodes)
 			left = append(left, slices.DeleteFunc(slices.Clone(results), func(r canary.Result) bool { return r.Left == "" })...)
 			if ctx.Err() != nil {
 				return
+			}
+			if len(nodes) == 0 && areDone(results, x.Stages()) {
+				if nodes = x.FurtherNodes(results[0]); len(nodes) > 0 {
+					continue
+				}
 			}
 			t.publish(results)
 			if areDone(results, x.Stages()) || run.Sleep(ctx, time.Second) != nil {
@@ -68,19 +74,18 @@ func (t *trial) stop() {
 	}
 }
 
-// runCanaries runs one on each of the proof's nodes, or one on any node.
-func (l *Loop) runCanaries(ctx context.Context, x proof.Proof) []canary.Result {
+// runCanaries runs one on each of some nodes. Without nodes, it runs one on any node.
+func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []string) []canary.Result {
 	if l.Cluster() != l.diagnosedCluster { // somebody has switched the kubeconfig's context
 		return []canary.Result{{}}
 	}
-	nodes := x.Nodes
 	if len(nodes) == 0 {
 		nodes = []string{""}
 	}
 	results := make([]canary.Result, len(nodes))
 	var all sync.WaitGroup
 	for i, node := range nodes {
-		all.Go(func() { results[i] = l.RunCanary(ctx, x.Stages(), node) })
+		all.Go(func() { results[i] = l.RunCanary(ctx, stages, node) })
 	}
 	all.Wait()
 	return results

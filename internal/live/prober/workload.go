@@ -75,7 +75,7 @@ func (p *probe) deploy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.placement, p.result.Image = at, at.image
+	p.placement, p.result.Image, p.result.Candidates = at, at.image, at.nodes
 	want := p.deployment(at)
 	p.addClients(&want.Spec.Template.Spec)
 	var got appsv1.Deployment

@@ -57,6 +57,16 @@ func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []fun
 			x.Nodes = badNodes(f, p)
 		}
 	}
+	x.KubeletsReconnect = slices.Contains(stopped, function.Read) && slices.Contains(x.Functions, function.StartPods)
+}
+
+// FurtherNodes returns the nodes that need a test pod too, after one that could choose its node has started.
+func (x Proof) FurtherNodes(first canary.Result) []string {
+	if !x.KubeletsReconnect {
+		return nil
+	}
+	others := slices.DeleteFunc(slices.Clone(first.Candidates), func(node string) bool { return node == first.Node })
+	return others[:min(len(others), maxNodes-1)]
 }
 
 // badNodes returns the nodes on which a function is bad, and that a problem names.

@@ -40,6 +40,8 @@ type Proof struct {
 	Functions []function.Function `json:"functions,omitempty"`
 	// Nodes are those on which pods did not start, if they did on others.
 	Nodes []string `json:"nodes,omitempty"`
+	// KubeletsReconnect says that the API server was down. Each kubelet then comes back at its own time.
+	KubeletsReconnect bool `json:"kubeletsReconnect,omitempty"`
 
 	Victims []pending.Victim `json:"victims,omitempty"`
 	// IsOutage says that a function failed altogether. Its victims may then have faults of their own.
