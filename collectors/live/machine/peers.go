@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/live/boltfile"
 )
 
 const (
@@ -74,10 +76,13 @@ func reach(ctx context.Context, addr string) string {
 	return err.Error()
 }
 
-// members are the peers' URLs with their names: as the node's etcd tells them or,
-// if it does not, as its command line has them, which is how they once were.
+// members returns the peers' names by their URLs. If etcd does not list them, they come from its database or its
+// command line. The command line has only those that existed when this member joined.
 func (s *Source) members(ctx context.Context, n host.Node) map[string]string {
 	if m, err := s.askMembers(ctx, n); err == nil {
+		return m
+	}
+	if m := s.storedMembers(ctx, n); len(m) > 0 {
 		return m
 	}
 	out := map[string]string{}
@@ -87,6 +92,34 @@ func (s *Source) members(ctx context.Context, n host.Node) map[string]string {
 		}
 	}
 	return out
+}
+
+// storedMembersTime limits the reading of a large database.
+const storedMembersTime = 5 * time.Second
+
+// storedMembers reads the database of an etcd that rejects its own peer certificate, because that has expired.
+// It is not read for any other failure, because the copy of a locked database would add to the load of a slow disk.
+func (s *Source) storedMembers(ctx context.Context, n host.Node) map[string]string {
+	pair, err := s.peerCertificate(n)
+	if err != nil || time.Now().Before(pair.Leaf.NotAfter) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, storedMembersTime)
+	defer cancel()
+	members, _ := boltfile.Members(ctx, s.at(path.Join(n.EtcdDataDir().Hint(), "member/snap/db"))) // the command line remains
+	names := map[string]string{}
+	for _, m := range members {
+		for _, u := range m.PeerURLs {
+			names[u] = m.Name
+		}
+	}
+	return names
+}
+
+func (s *Source) peerCertificate(n host.Node) (tls.Certificate, error) {
+	m, _ := n.Manifest(host.Etcd)
+	file := func(flag string) string { return s.at(m.OnHost(n.Flag(host.Etcd, flag, ""))) }
+	return tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
 }
 
 func (s *Source) askMembers(ctx context.Context, n host.Node) (map[string]string, error) {
@@ -100,9 +133,7 @@ func (s *Source) askMembers(ctx context.Context, n host.Node) (map[string]string
 
 // getMembers reads the member list from a peer URL, with the node's peer certificate.
 func (s *Source) getMembers(ctx context.Context, n host.Node, peerURL string) ([]byte, error) {
-	m, _ := n.Manifest(host.Etcd)
-	file := func(flag string) string { return s.at(m.OnHost(n.Flag(host.Etcd, flag, ""))) }
-	pair, err := tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
+	pair, err := s.peerCertificate(n)
 	if err != nil && !strings.HasPrefix(peerURL, "http://") {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package boltfile
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -8,6 +9,8 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
 // ClusterVersion returns the version that a stopped member's database records for its cluster, such as "3.5.0". It may be
@@ -32,6 +35,15 @@ func MemberIDs(path string) (ids []string, err error) {
 		}
 	})
 	return ids, err
+}
+
+// Members returns those that a database lists. It reads a copy if etcd runs; see [IdentifyCopy].
+func Members(ctx context.Context, path string) ([]etcdfile.Member, error) {
+	db, err := Identify(ctx, path)
+	if errors.Is(err, ErrLocked) {
+		db, err = IdentifyCopy(ctx, path)
+	}
+	return db.Members, err
 }
 
 // viewBucket reads one bucket, if the database has it.
