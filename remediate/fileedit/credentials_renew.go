@@ -54,5 +54,8 @@ func (c *credentialsEdit) summarizeRenewal() string {
 			}
 		}
 	}
+	if c.node.Brief {
+		names = []string{"kubeadm's certificates and kubeconfigs"}
+	}
 	return fmt.Sprintf("renews %s until %s, with new keys", phrase.And(names), end.UTC().Format(time.DateOnly))
 }

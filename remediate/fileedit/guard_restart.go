@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -30,9 +31,7 @@ func (e *Edit) reviewRestarts(ctx context.Context, d txn.Direction) (r review) {
 	if err := e.checkCanRestart(d); err != nil {
 		return review{restartRefusal: err}
 	}
-	for _, name := range e.kind.restarts(e.before) {
-		r.notes = append(r.notes, e.restartNote(name))
-	}
+	r.notes = e.restartNotes(e.kind.restarts(e.before))
 	for _, name := range e.before.names() {
 		isRestarted := slices.Contains(e.kind.restarts(e.before), name) || (e.restartsKubelet() && e.restartsPods())
 		if in := e.before[name]; isRestarted && in.pod != nil {
@@ -70,6 +69,17 @@ func (e *Edit) cannotStartPods() string {
 		}
 	}
 	return ""
+}
+
+// restartNotes has one line for a step of a plan, which can then say it once for all nodes.
+func (e *Edit) restartNotes(names []string) (notes []string) {
+	if e.node.Brief && len(names) > 1 {
+		return []string{"restarts " + phrase.And(names)}
+	}
+	for _, name := range names {
+		notes = append(notes, e.restartNote(name))
+	}
+	return notes
 }
 
 func (e *Edit) restartNote(name string) string {
