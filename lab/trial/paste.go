@@ -45,7 +45,7 @@ func paste(ctx context.Context, terminal Terminal, text string, answers int, tra
 	transcript.started = time.Now()
 	err := cmd.Run()
 	out, seconds := transcript.text.Bytes(), SecondsSince(transcript.started)
-	fmt.Fprintf(log, "$ %s\n%s(%s, %d s)\n", text, out, cmd.ProcessState, seconds)
+	fmt.Fprintf(log, "$ %s\n%s(%s, %d s)\n", text, &transcript.stamped, cmd.ProcessState, seconds)
 	return Pasted{Command: text, Exit: cmd.ProcessState.ExitCode(), Output: string(out), Seconds: seconds}, err
 }
 

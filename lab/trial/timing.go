@@ -34,12 +34,20 @@ type transcript struct {
 	text                     bytes.Buffer
 	started, asked, answered time.Time
 	said                     string
+	// stamped is the text for the log. Each line starts with the seconds since the start of the command.
+	stamped bytes.Buffer
 	// onQuestion, if set, is called at the first question.
 	onQuestion func()
 }
 
 func (t *transcript) Write(p []byte) (int, error) {
-	t.text.Write(p)
+	for line := range bytes.Lines(p) {
+		if t.text.Len() == 0 || bytes.HasSuffix(t.text.Bytes(), []byte("\n")) {
+			fmt.Fprintf(&t.stamped, "%5.1f ", time.Since(t.started).Seconds())
+		}
+		t.text.Write(line)
+		t.stamped.Write(line)
+	}
 	if t.asked.IsZero() && question.Match(t.text.Bytes()) {
 		t.asked = time.Now()
 		if t.onQuestion != nil {
