@@ -38,15 +38,25 @@ func (p planner) withRetry(steps []advice.Step) []advice.Step {
 	if !applies {
 		return steps
 	}
-	var completed []advice.Step
-	needsRetry := false
+	return completeRepairs(steps, retry, func(repair []advice.Step) bool {
+		isCommand := func(s advice.Step) bool { return s.Action != nil || (s.Place.OnNode() && s.CanBePasted()) }
+		return !slices.ContainsFunc(repair, func(s advice.Step) bool { return !isCommand(s) || wakesController(s) })
+	})
+}
+
+// completeRepairs adds a last step to each repair that needs it. A repair is a step, and those that complete it.
+func completeRepairs(steps []advice.Step, last advice.Step, needsIt func(repair []advice.Step) bool) (completed []advice.Step) {
+	first := 0
 	for i, s := range steps {
 		completed = append(completed, s)
-		isCommand := s.Action != nil || (s.Place.OnNode() && s.CanBePasted())
-		needsRetry = (needsRetry || !s.Then) && isRepair(s) && isCommand && !wakesController(s)
-		if isLastPart := i == len(steps)-1 || !steps[i+1].Then; isLastPart && needsRetry {
-			completed = append(completed, retry)
+		if i+1 < len(steps) && steps[i+1].Then {
+			continue
 		}
+		repair := steps[first : i+1]
+		if !slices.ContainsFunc(repair, func(s advice.Step) bool { return !isRepair(s) }) && needsIt(repair) {
+			completed = append(completed, last)
+		}
+		first = i + 1
 	}
 	return completed
 }

@@ -97,9 +97,13 @@ It refuses a restart that would cost etcd its quorum, start etcd without its
 data, or load a configuration file that is missing or cannot be parsed. It
 changes no file, so there is nothing to undo.
 
+With --exited in place of NAME, it stops nothing. It starts an API server,
+controller manager or scheduler that has exited and waits in its back-off.
+
 ` + editExitCodes,
 		Example: `  ktriage fix restart kube-apiserver --ssh=cp-1,cp-2
   ktriage fix restart kubelet
+  ktriage fix restart --exited
   ktriage fix restart containerd --dry-run`,
 		ValidArgs: []string{
 			"kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd", "kubelet", "containerd", "crio",

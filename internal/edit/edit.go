@@ -136,7 +136,7 @@ type Change struct {
 // Operands returns how many of Name and Value the operation takes.
 func (o Op) Operands() int {
 	switch o {
-	case Untab, JoinFlags, PairVolumes, DiscardRunning, Delete, RollBack, Renew, Stop, Pause, LowerCPUWeight:
+	case Untab, JoinFlags, PairVolumes, DiscardRunning, Delete, RollBack, Renew, Stop, Pause, LowerCPUWeight, Exited:
 		return 0
 	case SetFlag, RenameFlag, SetGate, SetLimit, Set, Append, Restore, Remount, PrependFlag, Replace:
 		return 2

@@ -92,6 +92,7 @@ var changeUsage = map[Op]string{
 	LowerCPUWeight:     "give the service a tenth of the default CPU weight",
 	Pause:              "pause the service's processes",
 	LimitCPU:           "limit the service to this `PERCENTAGE` of one core",
+	Exited:             "start the components that have exited, instead of restarting NAME",
 	CopyFrom:           "create the StorageClass as a copy of this `CLASS`",
 	Delete:             "delete the object",
 }

@@ -27,7 +27,7 @@ func nodeForm(subcommand string) form {
 	case Credentials:
 		return credentialsForm
 	case RestartComponent:
-		return fileForm(kind, "kube-apiserver")
+		return restartForm
 	case CNI:
 		return cniForm
 	case Unit:
@@ -70,6 +70,17 @@ func serviceForm(fs *pflag.FlagSet) Reader {
 			return nil, errors.New("expected kubelet, containerd or crio")
 		}
 		return read(args, namespace)
+	}
+}
+
+func restartForm(fs *pflag.FlagSet) Reader {
+	readName := fileForm(RestartComponent, "kube-apiserver")(fs)
+	changes := addChanges(fs, Exited)
+	return func(args []string, namespace string) (Action, error) {
+		if len(*changes) > 0 {
+			return EndBackOff(), noArguments(args)
+		}
+		return readName(args, namespace)
 	}
 }
 

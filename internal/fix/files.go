@@ -48,7 +48,14 @@ func (x *Fixer) editOnNodes(ctx context.Context, file *edit.File) error {
 func (x *Fixer) actionOnNode(file *edit.File) (txn.Action, error) {
 	switch {
 	case file.Kind == edit.Unit:
-		return nodeunit.Plan(nodeunit.RunSystemctl, file)
+		action, err := nodeunit.Plan(nodeunit.RunSystemctl, file)
+		if err != nil {
+			return nil, err
+		}
+		action.Brief = x.Brief
+		return action, nil
+	case edit.OnlyHastens(file):
+		return fileedit.BackOffEnd{Node: x.editedNode()}, nil
 	case file.Kind == edit.CNI && file.Changes[0].Op == edit.ReleaseLeaked:
 		return &ipam.Release{
 			Dir:       file.Changes[0].Name,

@@ -126,7 +126,7 @@ func (s Site) plan(id PlanID, repair Repair) (plan Plan, route command.Route) {
 		plan.Steps = append(plan.Steps, repair.First+i)
 		for _, fix := range step.Fixes {
 			route = route.Join(fix.Route)
-			if _, isRetry := fix.Action.(*edit.Retry); isRetry { // it is added as soon as a pod is rejected, and changes no setting
+			if edit.OnlyHastens(fix.Action) { // it is added as soon as a pod is rejected, or a component exits
 				continue
 			}
 			fmt.Fprintf(digest, "%q %q\n", command.Args(fix.Action.Args()), step.Nodes)

@@ -99,9 +99,14 @@ var dependencies = map[host.Role]host.Role{
 // hastenInOrder starts each component that is down, except etcd, as soon as what it needs is healthy.
 func (e *Edit) hastenInOrder(ctx context.Context, v view, down []string) {
 	for _, name := range down {
-		needed := v[string(dependencies[v.role(name)])]
-		if v.role(name) != host.Etcd && (needed.ok() || !needed.seen) {
+		if v.role(name) != host.Etcd && v.hasWhatItNeeds(name) {
 			e.hasten(ctx, name, v[name])
 		}
 	}
+}
+
+// hasWhatItNeeds reports whether the component that another one needs is healthy, or runs elsewhere.
+func (v view) hasWhatItNeeds(name string) bool {
+	needed := v[string(dependencies[v.role(name)])]
+	return needed.ok() || !needed.seen
 }

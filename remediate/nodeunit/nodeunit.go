@@ -42,6 +42,9 @@ var (
 
 // An Action is a [txn.Action] on one service.
 type Action struct {
+	// Brief is for a step of a plan, whose title says how to take it back.
+	Brief bool
+
 	systemctl Systemctl
 	unit      string
 	change    edit.Change
@@ -104,6 +107,14 @@ func (a *Action) show(ctx context.Context, unit string) (properties, error) {
 
 // Preview implements [txn.Action].
 func (a *Action) Preview(ctx context.Context) ([]string, error) {
+	lines, err := a.previewChange(ctx)
+	if err != nil || a.Brief {
+		return lines, err
+	}
+	return append(lines, a.wayBack()), nil
+}
+
+func (a *Action) previewChange(ctx context.Context) ([]string, error) {
 	service, err := a.show(ctx, a.unit)
 	switch {
 	case err != nil:
@@ -141,7 +152,7 @@ func (a *Action) previewPause(service properties) ([]string, error) {
 		refusal := fmt.Errorf("%s may hold something that others need until it ends", a.unit)
 		return nil, usererr.Hint(refusal, "let it finish, or use systemctl on the node")
 	}
-	return []string{"pause the processes of " + a.unit + " with SIGSTOP", a.wayBack()}, nil
+	return []string{"pause the processes of " + a.unit + " with SIGSTOP"}, nil
 }
 
 func (a *Action) previewWeight(service properties) ([]string, error) {
@@ -152,7 +163,7 @@ func (a *Action) previewWeight(service properties) ([]string, error) {
 		}
 		a.weight = service["CPUWeight"]
 	}
-	return []string{"lower the CPU weight of " + a.unit + " to " + program.LowCPUWeight + " until the next boot", a.wayBack()}, nil
+	return []string{"lower the CPU weight of " + a.unit + " to " + program.LowCPUWeight + " until the next boot"}, nil
 }
 
 func (a *Action) previewLimit(service properties) ([]string, error) {
@@ -186,7 +197,7 @@ func (a *Action) previewStop(ctx context.Context, service properties) ([]string,
 	for _, trigger := range otherTriggers {
 		lines = append(lines, "WARNING: "+trigger+" will start it again")
 	}
-	return append(lines, a.wayBack()), nil
+	return lines, nil
 }
 
 func (a *Action) checkMayStop(ctx context.Context, service properties) error {

@@ -174,9 +174,10 @@ func (r *Record) HasStarted() bool {
 	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.State != Pending })
 }
 
-// HasOnlyTidyingLeft reports whether etcd's alarm is cleared, and the steps that are left would only reclaim more space.
+// HasOnlyTidyingLeft reports whether the problem can end without the steps that are left. They only end a back-off,
+// or reclaim more space after etcd's alarm is cleared.
 func (r *Record) HasOnlyTidyingLeft() bool {
-	hasClearedAlarm := false
+	var hasStepDone, hasClearedAlarm bool
 	for _, step := range r.Steps {
 		var id edit.RecipeID
 		if recipe, isRecipe := step.Fix.Action.(*edit.Recipe); isRecipe {
@@ -184,12 +185,14 @@ func (r *Record) HasOnlyTidyingLeft() bool {
 		}
 		switch {
 		case step.State == Done:
+			hasStepDone = true
 			hasClearedAlarm = hasClearedAlarm || id == edit.EndNoSpace
-		case step.State != Pending, id != edit.Compact && id != edit.Defragment:
+		case edit.OnlyHastens(step.Fix.Action):
+		case !hasClearedAlarm, step.State != Pending, id != edit.Compact && id != edit.Defragment:
 			return false
 		}
 	}
-	return hasClearedAlarm
+	return hasStepDone
 }
 
 // CanUndo reports whether the plan has edits that an undo would take back.

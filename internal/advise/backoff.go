@@ -1,0 +1,79 @@
+package advise
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/edit"
+)
+
+// withBackOffEnd completes each repair of a problem that has made a component exit. For example, the controller manager
+// loses its Lease while etcd's disk is slow. The step needs no more access than the diagnosis has had.
+func (p planner) withBackOffEnd(steps []advice.Step) []advice.Step {
+	nodes := p.reachedControlPlane()
+	if len(nodes) == 0 {
+		return steps
+	}
+	here := p.subject
+	here.At.Away = here.Merged
+	start, applies := here.Step(checks.Remedy{
+		Title:  "start the components that have exited, without their back-off",
+		Action: edit.EndBackOff(), On: strings.Join(nodes, ","),
+		Risk: checks.Disruptive, Cost: effect.Harmless, Then: true,
+	})
+	if !applies {
+		return steps
+	}
+	hasExit := slices.ContainsFunc(p.problem.Findings()[1:], showsExit)
+	return completeRepairs(steps, start, func(repair []advice.Step) bool {
+		if slices.ContainsFunc(repair, isLeftToOperator) {
+			return false
+		}
+		return slices.ContainsFunc(repair, renewsSeveralNodes) || (hasExit && !slices.ContainsFunc(repair, endsBackOff))
+	})
+}
+
+// reachedControlPlane returns the nodes that the run has inspected, and that have static pods of the control plane.
+func (p planner) reachedControlPlane() (nodes []string) {
+	for _, view := range append(slices.Clone(p.subject.NodeViews), p.subject.Snapshot) {
+		n, gap := host.Nodes.One(view)
+		if _, hasPod := n.Manifest(host.Controllers); gap == nil && hasPod {
+			nodes = append(nodes, n.Name)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(nodes)))
+}
+
+func showsExit(f checks.Finding) bool {
+	programs := []string{string(host.APIServer), string(host.Controllers), string(host.Scheduler)}
+	exits := []condition.Kind{condition.ProcessDown, condition.ProcessRestarting, condition.LeaseLost}
+	return f.Status.Bad() && slices.Contains(programs, string(f.Subject.Program)) && slices.Contains(exits, f.Observation.Kind)
+}
+
+func isLeftToOperator(s advice.Step) bool {
+	return (s.Action == nil && s.Equivalent == nil) || !s.CanBePasted()
+}
+
+func fileEditOf(s advice.Step) *edit.File {
+	if file, isFile := s.Action.(*edit.File); isFile {
+		return file
+	}
+	return s.Equivalent
+}
+
+// endsBackOff reports whether a step starts the exited components of its nodes by itself, as an edit of their files does.
+func endsBackOff(s advice.Step) bool {
+	file := fileEditOf(s)
+	return file != nil && file.Kind != edit.Unit
+}
+
+// renewsSeveralNodes reports whether the first nodes of a step have to wait for etcd's quorum, and so may back off again.
+func renewsSeveralNodes(s advice.Step) bool {
+	file := fileEditOf(s)
+	return file != nil && file.Kind == edit.Credentials && len(s.Place.Nodes) > 1
+}
