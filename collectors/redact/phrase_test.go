@@ -34,6 +34,9 @@ loaded name=hook secret=«open-sesame» port=1
 bad entry {name: hook, secret: «open-sesame now», port: 1}
 loaded hook_secret=«open-sesame» port=1
 password=«open sesame not today»
+password=«sesame rejected for api_key»: «lanternfish»
+password=«sesame for db_password» "«lanternfish»"
+password=«Lantern77x was rejected»: bad value "«Lantern77x»"
 login with passphrase: «never too late to mend», port: 1
 api_key=«lantern unknown harbour» region=eu
 cannot read password: «winter is coming»

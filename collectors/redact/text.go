@@ -125,7 +125,7 @@ func find(s string, decodings int) (spans []span) {
 		if found.kind != "" {
 			spans = append(spans, found)
 			if s[i:next] != "etcdctl" { // its flags, which precede the new user, may hold another password
-				next = max(next, found.to)
+				next = max(next, resumeAfter(s, found))
 			}
 		}
 		i = next
@@ -133,12 +133,22 @@ func find(s string, decodings int) (spans []span) {
 	return spans
 }
 
+// resumeAfter returns where the search goes on after a secret. The last word of a phrase may be the name of the next one,
+// as in "password=sesame for api_key: lantern".
+func resumeAfter(s string, secret span) int {
+	blank := strings.LastIndexByte(s[secret.from:secret.to], ' ')
+	if blank < 0 {
+		return secret.to
+	}
+	return secret.from + blank
+}
+
 // repeats finds the secrets again in their surroundings, where an error message may
 // quote them without their name.
 func repeats(s string, spans []span) (more []span) {
 	const reach, shortest = 1000, 8
 	for _, p := range spans {
-		value := s[p.from:p.to]
+		value, _, _ := strings.Cut(s[p.from:p.to], " ") // the other words may be the message
 		if len(value) < shortest || len(value) > reach || !looksGenerated(value) || !all(value, isBase64URL) {
 			continue
 		}
