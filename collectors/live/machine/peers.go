@@ -82,8 +82,9 @@ func (s *Source) members(ctx context.Context, n host.Node) map[string]string {
 	if m, err := s.askMembers(ctx, n); err == nil {
 		return m
 	}
-	if m := s.storedMembers(ctx, n); len(m) > 0 {
-		return m
+	s.storedOnce.Do(func() { s.stored = s.storedMembers(ctx, n) }) // two copies of the database could fill the disk
+	if len(s.stored) > 0 {
+		return s.stored
 	}
 	out := map[string]string{}
 	for _, p := range staticetcd.ParseInitialCluster(n.Flag(host.Etcd, "initial-cluster", "")) {

@@ -43,6 +43,10 @@ type Source struct {
 
 	node func() host.Node // read once: the other answers follow from it
 
+	// stored has the members in etcd's database, by their peer URLs.
+	stored     map[string]string
+	storedOnce sync.Once
+
 	sampler *Sampler
 }
 

@@ -68,6 +68,7 @@ func readCopy(ctx context.Context, path string, read func(*os.File) error) error
 		return err
 	}
 	defer from.Close()
+	defer context.AfterFunc(ctx, func() { from.Close() })() // that ends the copying
 	if err := checkRoomForCopy(from, freeBytes); err != nil {
 		return err
 	}
