@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -19,9 +20,12 @@ func (p planner) withRetry(steps []advice.Step) []advice.Step {
 	isStuckNamespace := func(f checks.Finding) bool {
 		return f.Observation.Kind == condition.DeletionStuck && f.Status.Bad() && f.Subject.Kind == identity.KindNamespace
 	}
+	isDeniedController := func(f checks.Finding) bool {
+		return f.Observation.Kind == condition.RBACDenied && f.Status.Bad() && f.Target.Component == collectors.Controllers
+	}
 	var title string
 	switch findings := p.problem.Findings(); {
-	case slices.ContainsFunc(findings, isRejection):
+	case slices.ContainsFunc(findings, isRejection), slices.ContainsFunc(findings, isDeniedController):
 		title = "make the controllers retry the rejected pods"
 	case slices.ContainsFunc(findings[1:], isStuckNamespace):
 		title = "make the namespace controller retry the stuck deletions"

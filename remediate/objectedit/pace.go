@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+
 	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
@@ -42,5 +44,6 @@ func (x *object) stays() bool { return x.After != nil }
 func (x *object) mayActLate() bool {
 	m := meta(x.either())
 	tool := ownership.Of(m).Tool
-	return !slices.Contains(actingAtOnce, m.GetKind()) || (tool != "" && tool != ownership.Helm)
+	onlyGrants := x.Before == nil && m.GroupVersionKind().Group == rbacv1.GroupName
+	return !(onlyGrants || slices.Contains(actingAtOnce, m.GetKind())) || (tool != "" && tool != ownership.Helm)
 }

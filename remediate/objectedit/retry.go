@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -41,6 +42,7 @@ type podCount struct {
 	Status struct {
 		Replicas, DesiredNumberScheduled, CurrentNumberScheduled, Active int
 		Conditions                                                       []metav1.Condition
+		ObservedGeneration                                               int64
 	}
 }
 
@@ -62,6 +64,33 @@ func (w podCount) isRejected(failedCreate map[types.UID]bool) bool {
 	})
 }
 
+// hasStaleStatus reports whether a status is behind the spec, or counts pods that are gone. A controller that has lacked
+// its permissions could write neither the status nor an Event. livePods may be nil.
+func (w podCount) hasStaleStatus(kind string, livePods map[types.UID]int) bool {
+	isUnobserved := kind != "Job" && w.Status.ObservedGeneration < w.Metadata.Generation
+	counted := w.Status.Replicas + w.Status.CurrentNumberScheduled + w.Status.Active
+	return isUnobserved || (livePods != nil && livePods[w.Metadata.UID] < counted)
+}
+
+// mostCountedPods keeps the count to one request.
+const mostCountedPods = 5000
+
+// countPods returns how many pods each controller has. It returns nil if it cannot count them all.
+func (c *Cluster) countPods(ctx context.Context) map[types.UID]int {
+	var page metav1.PartialObjectMetadataList
+	path := "/api/v1/pods?limit=" + strconv.Itoa(mostCountedPods)
+	if err := c.kube.Request(ctx, http.MethodGet, path, "", asMetadataList, nil, &page); err != nil || page.Continue != "" {
+		return nil
+	}
+	counts := map[types.UID]int{}
+	for _, p := range page.Items {
+		if owner := metav1.GetControllerOf(&p); owner != nil && p.DeletionTimestamp == nil {
+			counts[owner.UID]++
+		}
+	}
+	return counts
+}
+
 // PlanRetry finds the workloads that lack pods because those were rejected, in all namespaces.
 // What it cannot read is left out and fails no plan, because controllers retry by themselves.
 func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
@@ -76,6 +105,7 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 	if err != nil {
 		c.note("could not list the Events: %v", err)
 	}
+	livePods := c.countPods(ctx)
 	for _, kind := range []string{"ReplicaSet", "StatefulSet", "DaemonSet", "Job"} {
 		group, plural := "/apis/apps/v1/", strings.ToLower(kind)+"s"
 		if kind == "Job" {
@@ -87,7 +117,8 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 		}
 		for _, w := range all {
 			m := w.Metadata
-			if m.DeletionTimestamp != nil || !w.lacksPods(kind) || !w.isRejected(failedCreate) {
+			waits := (w.lacksPods(kind) && w.isRejected(failedCreate)) || w.hasStaleStatus(kind, livePods)
+			if m.DeletionTimestamp != nil || !waits {
 				continue
 			}
 			r.add(ctx, group+"namespaces/"+m.Namespace+"/"+plural+"/"+m.Name, kind+" "+m.Namespace+"/"+m.Name)

@@ -15,8 +15,12 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 	s := newServer(t)
 	s.put(sets+"rejected", parse(t, "{spec: {replicas: 2}, status: {replicas: 1, "+rejected+"}}"))
 	s.put(sets+"mutated", parse(t, "{spec: {replicas: 2}, status: {replicas: 1, "+rejected+"}}"))
-	s.put(sets+"starting", parse(t, "{spec: {replicas: 2}, status: {replicas: 1}}"))
-	s.put(sets+"whole", parse(t, "{spec: {replicas: 2}, status: {replicas: 2, "+rejected+"}}"))
+	s.put(sets+"starting", parse(t, "{metadata: {uid: s}, spec: {replicas: 2}, status: {replicas: 1}}"))
+	s.put(sets+"whole", parse(t, "{metadata: {uid: w}, spec: {replicas: 1}, status: {replicas: 1, "+rejected+"}}"))
+	s.put(sets+"stale", parse(t, "{metadata: {uid: gone}, spec: {replicas: 1}, status: {replicas: 1}}"))
+	for _, owner := range []string{"s", "w"} {
+		s.put("/api/v1/namespaces/shop/pods/"+owner, parse(t, "{metadata: {ownerReferences: [{uid: "+owner+", controller: true}]}}"))
+	}
 	s.put(jobs+"with-event", parse(t, "{metadata: {uid: a}}"))
 	s.put(jobs+"with-foreign-event", parse(t, "{metadata: {uid: b}}"))
 	s.put("/api/v1/events", parse(t, `{items: [{metadata: {namespace: shop}, involvedObject: {namespace: shop, uid: a}},
@@ -40,7 +44,7 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.want(s.runner.Perform(t.Context(), retry), "", "ReplicaSet shop/rejected", "admission would change its spec")
-	if want := []string{"rejected", "rejected", "with-event", "with-event", "stuck", "stuck"}; !slices.Equal(patched, want) {
+	if want := []string{"rejected", "rejected", "stale", "stale", "with-event", "with-event", "stuck", "stuck"}; !slices.Equal(patched, want) {
 		t.Errorf("got the patches %q, want %q", patched, want)
 	}
 }
