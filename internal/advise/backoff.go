@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -16,11 +17,12 @@ import (
 // loses its Lease while etcd's disk is slow. The step needs no more access than the diagnosis has had.
 func (p planner) withBackOffEnd(steps []advice.Step) []advice.Step {
 	nodes := p.reachedControlPlane()
-	if len(nodes) == 0 {
+	here := p.subject
+	if len(nodes) == 0 || (!here.Merged && here.Connection.HasHostRoot()) {
 		return steps
 	}
-	here := p.subject
 	here.At.Away = here.Merged
+	here.At.Target = collectors.Target{Node: nodes[0]} // the finding may be about another node, or none
 	start, applies := here.Step(checks.Remedy{
 		Title:  "start the components that have exited, without their back-off",
 		Action: edit.EndBackOff(), On: strings.Join(nodes, ","),

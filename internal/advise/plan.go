@@ -100,7 +100,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	p.choose(&result)
 	result.Steps = p.withViewOfFirewalls(p.withViewOfNodes(result.Steps))
 	result.Candidates = p.explain(r, result.Steps)
-	result.Steps = p.withOwnLogin(p.withRetry(p.withBackOffEnd(result.Steps)))
+	result.Steps = p.withBackOffEnd(p.withOwnLogin(p.withRetry(result.Steps)))
 	result.NoRepair = p.whyNoRepair(result)
 	if p.subject.IsLeftToProvider(problem) {
 		result.LeftTo = p.subject.At.Kind.Keeper()

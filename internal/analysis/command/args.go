@@ -114,3 +114,8 @@ func (c Connection) Without(name string) Connection {
 	c.Own = slices.DeleteFunc(slices.Clone(c.Own), func(f Flag) bool { return f.Name == name })
 	return c
 }
+
+// HasHostRoot reports whether the run reads a node's files below a directory, as it does in a pod.
+func (c Connection) HasHostRoot() bool {
+	return slices.ContainsFunc(c.Own, func(f Flag) bool { return f.Name == "host-root" })
+}

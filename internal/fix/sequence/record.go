@@ -126,7 +126,7 @@ func (s Step) IsRecipe() bool {
 
 // needsUndo reports whether the step may have an edit that is in effect, and that an undo should take back.
 func (s Step) needsUndo() bool {
-	if len(s.EditIDs) == 0 {
+	if len(s.EditIDs) == 0 || edit.OnlyHastens(s.Fix.Action) {
 		return false
 	}
 	hasJournal := leavesJournal(s.Fix.Action) && s.Remedy.Undo != effect.Needless

@@ -102,6 +102,9 @@ func (r *Runner) mayStart(ctx context.Context, record *Record, i int) error {
 	if err := r.CheckCluster(record); err != nil {
 		return err
 	}
+	if edit.OnlyHastens(record.Steps[i].Fix.Action) { // it breaks no replica
+		return nil
+	}
 	return r.mayFollowUnverified(ctx, record, i, func(n int) bool {
 		earlier := record.Steps[n]
 		return n < i && earlier.Unverified && !(earlier.WasDown && r.isDown(ctx, record.Steps[i]))

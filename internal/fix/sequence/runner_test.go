@@ -556,3 +556,19 @@ func TestResumeAsksOnlyOnce(t *testing.T) {
 		t.Errorf("got the questions %v", w.asked)
 	}
 }
+
+func TestAFailedEndOfABackOffHoldsUpNeitherTheProofNorTheUndo(t *testing.T) {
+	w := newWorld(t)
+	w.plan()
+	w.must(w.apply())
+	record := w.saved()
+	record.Stage = Failed
+	record.Steps = append(record.Steps, Step{Fix: decoded("restart", "--exited", "--ssh=cp-3"), State: Started, EditIDs: []string{"abc123-4"}})
+	if !record.HasOnlyTidyingLeft() || record.Steps[3].needsUndo() {
+		t.Error("the step counts as a part of the repair")
+	}
+	record.Steps[2].State = Pending
+	if record.HasOnlyTidyingLeft() {
+		t.Error("an edit that is left counts as tidying")
+	}
+}
