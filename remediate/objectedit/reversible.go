@@ -89,6 +89,18 @@ func (x *object) uncertainFields() []string {
 	return x.changedOutside(slices.Concat(reversibleFields[kindOf(x.Before)], reversibleFields[meta(x.Before).GroupVersionKind().Group])...)
 }
 
+// summarizeFields names the field that contains all of some sorted fields, or else lists them.
+func summarizeFields(fields []string) string {
+	parent := fields[0]
+	for !within(fields[len(fields)-1], parent) && strings.Contains(parent, ".") {
+		parent = parent[:strings.LastIndex(parent, ".")]
+	}
+	if len(fields) > 1 && !strings.Contains(parent, ".") {
+		return checks.List(fields, 3)
+	}
+	return parent
+}
+
 // undoLimit says why an undo may not bring the previous state back. It is empty for a reversible edit.
 func (x *object) undoLimit() string {
 	if field := x.finalField(); field != "" {
@@ -98,7 +110,7 @@ func (x *object) undoLimit() string {
 		return "an undo " + loss
 	}
 	if fields := x.uncertainFields(); len(fields) > 0 {
-		return "an undo restores only the text of " + checks.List(fields, 3) + ", not what controllers or applications have done because of it"
+		return "an undo restores only the text of " + summarizeFields(fields) + ", not what controllers or applications have done because of it"
 	}
 	return ""
 }

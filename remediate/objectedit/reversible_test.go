@@ -193,3 +193,15 @@ func TestAnUndoIsVerifiedByACompleteRollout(t *testing.T) {
 		s.want(s.undo(), "", want)
 	}
 }
+
+func TestFieldsWithOneParentAreNamedByIt(t *testing.T) {
+	for want, fields := range map[string][]string{
+		"data.mode":               {"data.mode"},
+		"spec.conversion":         {"spec.conversion.strategy", "spec.conversion.webhook.clientConfig"},
+		"spec.a and spec.suspend": {"spec.a", "spec.suspend"},
+	} {
+		if got := summarizeFields(fields); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -207,3 +207,15 @@ func TestVerboseHasTheWholeDiffAndAllEvidence(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSameChangeOfAnotherObjectIsShownOnce(t *testing.T) {
+	var steps []shownStep
+	for _, object := range []string{"deployment/api", "deployment/worker"} {
+		steps = append(steps, shownStep{
+			args: "object " + object + " --set spec.paused=false", title: "resume " + object,
+			previews: []txn.Shown{{Diff: txn.Diff(object, []byte("paused: true\n"), object, []byte("paused: false\n"))}},
+		})
+	}
+	_, s := repairOf(t, steps...)
+	s.expect(proof.Fixed, false, "+paused: false", "resume deployment/worker", "the same change as in step 1")(s.Guide(t.Context()))
+}

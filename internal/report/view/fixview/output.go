@@ -125,6 +125,17 @@ func changedLines(diff string) (text string) {
 	return text
 }
 
+// withoutOnlyHeading is changedLines without the name of what is edited, if that is a single file or object.
+func withoutOnlyHeading(diff string) string {
+	text := changedLines(diff)
+	first, rest, _ := strings.Cut(text, "\n")
+	isHeading := func(line outputLine) bool { return line.role == heading }
+	if lines := abridge(diff); strings.HasPrefix(first, "In ") && isHeading(lines[0]) && !slices.ContainsFunc(lines[1:], isHeading) {
+		return rest
+	}
+	return text
+}
+
 // paragraphs splits notes. The lines of a diff, and indented ones, belong to the note before them.
 func paragraphs(notes string) (all []string) {
 	for _, line := range splitLines(notes) {

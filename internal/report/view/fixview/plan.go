@@ -125,14 +125,14 @@ func (step Step) diffs(earlier []Step) (text string) {
 		if change.Host != "" && (len(distinct) > 1 || slices.ContainsFunc(hosts[key], isMissingInTitle)) {
 			text += "on " + phrase.And(hosts[key]) + ":\n"
 		}
-		text += cmp.Or(reference(key, earlier), change.Diff)
+		text += cmp.Or(reference(change.Diff, earlier), change.Diff)
 	}
 	return text
 }
 
-// reference points to an earlier step that has only the same change, or is empty.
-func reference(key string, earlier []Step) string {
-	differs := func(change Change) bool { return changedLines(change.Diff) != key }
+// reference points to an earlier step that has only the same change, or is empty. The step's title names its object.
+func reference(diff string, earlier []Step) string {
+	differs := func(change Change) bool { return withoutOnlyHeading(change.Diff) != withoutOnlyHeading(diff) }
 	for _, step := range earlier {
 		if len(step.Changes) > 0 && !slices.ContainsFunc(step.Changes, differs) {
 			return fmt.Sprintf("this is the same change as in step %d\n", step.Number)
