@@ -90,7 +90,14 @@ func (s *scene) Observe(ctx context.Context) (trial.Observation, error) {
 
 // works runs the probes, and notes nothing.
 func (s *scene) works(ctx context.Context) bool {
-	return s.shell().run(ctx, s.fault.Works) == nil && s.prober.exercise(ctx).observation().Works()
+	if s.shell().run(ctx, s.fault.Works) != nil {
+		return false
+	}
+	o := s.prober.exercise(ctx).observation()
+	if !o.Works() {
+		fmt.Fprintf(s.grader.Log, "a round of probes has failed: %.400v\n", o.Failed)
+	}
+	return o.Works()
 }
 
 func (all findings) observation() trial.Observation {
