@@ -117,6 +117,8 @@ type Spec struct {
 
 	Started         time.Time
 	Window, Timeout time.Duration
+	// WindowGrowsFor, if set, selects the checks whose findings can make the window grow.
+	WindowGrowsFor func(checks.ID) bool
 
 	LookBack  time.Duration   // how far before Started; 0 for the default, or what a capture says
 	Previous  *lookback.State // of an earlier run; may be nil

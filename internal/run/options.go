@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/prometheus"
 	"github.com/ktriage/ktriage/collectors/logs"
@@ -43,6 +44,8 @@ type Options struct {
 	LogLines   int
 	LogSince   time.Duration
 	NoFollowUp bool // see Spec
+	// WindowGrowsFor is as in Spec.
+	WindowGrowsFor func(checks.ID) bool
 
 	Probe ProbeOptions
 }

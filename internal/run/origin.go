@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/live"
@@ -31,16 +32,17 @@ type Origin struct {
 
 	Window, Timeout time.Duration
 
-	distribution string // as the user named it
-	noFollowUp   bool
-	period       period
-	membership   Membership         // of this machine, in a live cluster
-	past         *prometheus.Source // may be nil
-	files        *givenFiles        // nil without loose evidence
-	companion    collectors.Source  // see Spec
-	nodes        []nodeCapture      // other viewpoints, in a capture
-	ssh          *sshPlan           // other viewpoints, live; may be nil
-	prober       *prober.Prober     // nil without --probe
+	distribution   string // as the user named it
+	noFollowUp     bool
+	windowGrowsFor func(checks.ID) bool
+	period         period
+	membership     Membership         // of this machine, in a live cluster
+	past           *prometheus.Source // may be nil
+	files          *givenFiles        // nil without loose evidence
+	companion      collectors.Source  // see Spec
+	nodes          []nodeCapture      // other viewpoints, in a capture
+	ssh            *sshPlan           // other viewpoints, live; may be nil
+	prober         *prober.Prober     // nil without --probe
 }
 
 // Open opens the files that the options name, or else the cluster.
@@ -127,6 +129,7 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 // limit applies the bounds and the distribution of the options. A capture keeps its own window.
 func (o *Origin) limit(opts Options) {
 	o.Window, o.Timeout, o.noFollowUp = opts.Window, opts.Timeout, opts.NoFollowUp
+	o.windowGrowsFor = opts.WindowGrowsFor
 	o.period = period{opts.Since, opts.Last}
 	if o.distribution = opts.Distribution; o.distribution != "" {
 		o.Source = givenDistribution{o.Source, o.distribution}

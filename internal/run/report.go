@@ -82,6 +82,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
 		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
+	spec.WindowGrowsFor = o.windowGrowsFor
 	spec.LookBack, spec.Previous = o.period.before(env.StartOf(o)), j.Previous
 	spec.Brief, spec.Edits, spec.Healthy = j.Brief, j.edits, j.Baseline
 	if env.Remembers() {

@@ -50,7 +50,7 @@ func (s Spec) extend(ctx context.Context, c *collectors.Collection, cs []*checks
 	if time.Since(began) >= window+windowStep && hasHeavyLists(c.Snapshot) {
 		return fs // the API server is slow, and the rest of the timeout is better spent on finding that client
 	}
-	for window < MaxWindow && ctx.Err() == nil && NeedsSamples(s.judge().Delays(Result{Snapshot: c.Snapshot}).Undecided(fs), rated) {
+	for window < MaxWindow && ctx.Err() == nil && NeedsSamples(s.undecided(c.Snapshot, fs), rated) {
 		if s.Observer != nil {
 			s.Observer.Extended()
 		}
@@ -59,6 +59,15 @@ func (s Spec) extend(ctx context.Context, c *collectors.Collection, cs []*checks
 		fs = checks.RunWith(c.Extend(ctx, window), cs, s.Tuning)
 	}
 	return fs
+}
+
+// undecided returns the findings that a longer window may be for.
+func (s Spec) undecided(snap *collectors.Snapshot, fs []checks.Finding) []checks.Finding {
+	all := s.judge().Delays(Result{Snapshot: snap}).Undecided(fs)
+	if s.WindowGrowsFor == nil {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f checks.Finding) bool { return !s.WindowGrowsFor(f.Check) })
 }
 
 func hasHeavyLists(snap *collectors.Snapshot) bool {

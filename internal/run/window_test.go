@@ -53,6 +53,12 @@ func TestTheWindowGrowsOnlyWhileTheStatusCanChange(t *testing.T) {
 				t.Errorf("got %s (%v) after %s: %s; want %s (%v) after %s",
 					f.Status, f.Observation.State, c.Snapshot.Window, f.Summary, tc.status, tc.state, tc.window)
 			}
+
+			s.WindowGrowsFor = func(id checks.ID) bool { return id != cs[0].ID }
+			c = collectors.Collect(t.Context(), source, start, s.Window, collectors.Options{}, checks.Facts(cs)...)
+			if s.extend(t.Context(), c, cs, checks.Run(c.Snapshot, cs), time.Now()); c.Snapshot.Window != s.Window {
+				t.Errorf("the window has grown to %s for a check that is not selected", c.Snapshot.Window)
+			}
 		})
 	}
 }

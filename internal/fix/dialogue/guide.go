@@ -94,10 +94,7 @@ func (l *Loop) isOver(p report.Problem) bool {
 	if proof.IsAftermath(p) || l.success == nil {
 		return proof.IsAftermath(p)
 	}
-	x := l.success.proof
-	_, wasThere := findProblem(l.success.before, p.ID)
-	mayBeEcho := !wasThere || p.ID == x.ID || x.HasTestedAllOf(l.latest, p)
-	return mayBeEcho && x.IsLeftover(l.latest, p, l.success.at)
+	return l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

@@ -429,7 +429,10 @@ func TestAnOutageOfTheAPIServerIsOverOnceEachKubeletStartsAPod(t *testing.T) {
 			for _, stage := range stages {
 				result.Steps = append(result.Steps, canary.Step{Stage: stage, Outcome: canary.Done})
 			}
-			if result.Node == lateNode {
+			switch result.Node {
+			case "cp-1": // it is full
+				result.Steps[len(stages)-1].Outcome = canary.Skipped
+			case lateNode:
 				result.Steps[len(stages)-1].Outcome = canary.Failed
 			}
 			mu.Lock()

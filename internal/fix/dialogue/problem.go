@@ -52,6 +52,7 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 	if !l.View.Source.WindowSet {
 		glance := l.View
 		glance.Source.Window, glance.Source.WindowSet = stateWindow, true
+		glance.Source.WindowGrowsFor = func(checks.ID) bool { return false }
 		glance.Source.Timeout = min(glance.Source.Timeout, glanceLimit)
 		hasStatePlan := func(rep *report.Report, p report.Problem) bool {
 			x := proof.Of(rep, p)

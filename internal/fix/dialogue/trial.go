@@ -39,6 +39,7 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 	var left []canary.Result
 	running.Go(func() {
 		nodes := x.Nodes
+		var first []canary.Result // of the one that has passed on a node of its choice
 		for {
 			results := l.runCanaries(ctx, x.Stages(), nodes)
 			left = append(left, slices.DeleteFunc(slices.Clone(results), func(r canary.Result) bool { return r.Left == "" })...)
@@ -47,8 +48,12 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 			}
 			if len(nodes) == 0 && areDone(results, x.Stages()) {
 				if nodes = x.FurtherNodes(results[0]); len(nodes) > 0 {
+					first = results
 					continue
 				}
+			}
+			if first != nil { // a further node that is full, for example, says nothing
+				results = append(slices.DeleteFunc(results, hasNoFailure), first...)
 			}
 			t.publish(results)
 			if areDone(results, x.Stages()) || run.Sleep(ctx, time.Second) != nil {
@@ -89,6 +94,10 @@ func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []s
 	}
 	all.Wait()
 	return results
+}
+
+func hasNoFailure(r canary.Result) bool {
+	return !slices.ContainsFunc(r.Steps, func(s canary.Step) bool { return s.Outcome == canary.Failed || s.Outcome == canary.Flaky })
 }
 
 func areDone(results []canary.Result, stages []canary.Stage) bool {

@@ -95,6 +95,7 @@ func watchingView(view run.DoctorOptions, x proof.Proof) run.DoctorOptions {
 		view.Source.Window = rateWindow
 	}
 	view.Source.WindowSet = true
+	view.Source.WindowGrowsFor = x.Tests
 	view.Source.Logs = view.Source.Logs || (x.ReadsLogs && !view.Source.NoFollowUp)
 	view.Node.SSH.Revisit = x.Viewpoints
 	needsProbe := slices.Contains(x.Functions, function.Services) || slices.Contains(x.Functions, function.DNS)

@@ -88,6 +88,10 @@ func (x *Proof) addLastResort(symptoms []Finding) {
 	x.ReadsLogs = true
 }
 
+func (f Finding) isOfDeletion() bool {
+	return f.Condition == condition.DeletionStuck || f.Condition == condition.FinalizerStuck
+}
+
 func (x Proof) isTested(f Finding) bool { return !f.Logged || x.ReadsLogs }
 
 // isRate reports whether the finding may rest on two samples of metrics. One about pods rests on their state,
@@ -129,6 +133,9 @@ func (x Proof) testFindings(seen Observation) (all []Test) {
 		if i < len(x.Causes) {
 			t.Kind = OfCause
 		}
+		if t.State == Passes && f.isOfDeletion() && !x.IsOutage { // that is what the operator has waited for
+			t.Kind = OfVictims
+		}
 		all = append(all, t)
 	}
 	return all
@@ -159,7 +166,7 @@ func (f Finding) test(seen Observation) Test {
 		return Test{State: Passes, Text: "the error has not been logged again for " + checks.Span(seen.sinceRepair().Round(time.Second))}
 	case recheck.Fate == report.FatePassed:
 		return Test{State: Passes, Text: f.Subject + ": " + rep.Find(f.Check, f.Target).Summary}
-	case f.Condition == condition.DeletionStuck, f.Condition == condition.FinalizerStuck:
+	case f.isOfDeletion():
 		return Test{State: Passes, Text: f.Subject + " is deleted", isWork: true}
 	}
 	return Test{State: Passes}

@@ -138,17 +138,28 @@ func failsNow(name function.Function, rep *report.Report) bool {
 
 // try reads the canaries. A stage that failed for the sake of another function leaves this one untried.
 func (x Proof) try(f function.Function, canaries []canary.Result) Test {
+	all := Test{State: Passes}
 	for _, result := range canaries {
-		for i, stage := range stages[f] {
-			step := result.Step(stage)
-			isOwn := i == len(stages[f])-1 || f == function.Admit || f == function.Authenticate
-			switch {
-			case step.Outcome == canary.Done:
-			case isOwn && (step.Outcome == canary.Failed || step.Outcome == canary.Flaky):
-				return Test{State: Fails, Text: "the test of " + f.Noun() + " failed: " + step.Detail}
-			default:
-				return Test{State: Idle}
-			}
+		switch t := tryWith(f, result); t.State {
+		case Fails:
+			return t
+		case Idle:
+			all = t
+		}
+	}
+	return all
+}
+
+func tryWith(f function.Function, result canary.Result) Test {
+	for i, stage := range stages[f] {
+		step := result.Step(stage)
+		isOwn := i == len(stages[f])-1 || f == function.Admit || f == function.Authenticate
+		switch {
+		case step.Outcome == canary.Done:
+		case isOwn && (step.Outcome == canary.Failed || step.Outcome == canary.Flaky):
+			return Test{State: Fails, Text: "the test of " + f.Noun() + " failed: " + step.Detail}
+		default:
+			return Test{State: Idle}
 		}
 	}
 	return Test{State: Passes}

@@ -76,6 +76,11 @@ func Of(rep *report.Report, p report.Problem) Proof {
 	return x
 }
 
+// Tests reports whether a finding of a check must end.
+func (x Proof) Tests(check checks.ID) bool {
+	return slices.ContainsFunc(x.findings(), func(f Finding) bool { return f.Check == check })
+}
+
 // Checks returns those of some checks that the tests read.
 func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 	if x.NeedsWindow || x.ReadsLogs { // other checks decide whether a client is sampled, or a log is read
@@ -84,7 +89,7 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 	isUnneeded := func(c *checks.Check) bool {
 		tested, isOfFunction := function.Of(c.Observes)
 		switch {
-		case slices.ContainsFunc(x.findings(), func(f Finding) bool { return f.Check == c.ID }):
+		case x.Tests(c.ID):
 			return false
 		case isOfFunction:
 			return !slices.Contains(x.Functions, tested)
@@ -95,9 +100,23 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check {
 }
 
 // IsLeftover reports whether a problem of the report after a passed proof is only an echo of the repair. It then rests on
-// the repair's own change, or on errors that are still in a log. Only a problem that is new or the repaired one can be,
-// or one for which [Proof.HasTestedAllOf] holds.
-func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Time) bool {
+// the repair's own change, on errors that are still in a log, or on restarts that the repaired problem had caused.
+func (x Proof) IsLeftover(before, after *report.Report, p report.Problem, repaired time.Time) bool {
+	isOld := slices.ContainsFunc(before.Problems, func(old report.Problem) bool { return old.ID == p.ID })
+	if isOld && p.ID != x.ID && !x.hasTestedAllOf(after, p) {
+		return false
+	}
+	return x.hasCausedRestarts(before, p) || x.restsOnThePast(after, p, repaired)
+}
+
+// hasCausedRestarts reports whether a problem is only a count of restarts, of a process that the repaired problem had stopped.
+func (x Proof) hasCausedRestarts(before *report.Report, p report.Problem) bool {
+	isOfProcess := func(s report.Symptom) bool { return s.Status.Bad() && s.Subject == p.Subject }
+	hasStoppedIt := func(old report.Problem) bool { return old.ID == x.ID && slices.ContainsFunc(old.Symptoms, isOfProcess) }
+	return p.Status == checks.Warning && p.Condition == condition.ProcessRestarting && slices.ContainsFunc(before.Problems, hasStoppedIt)
+}
+
+func (x Proof) restsOnThePast(rep *report.Report, p report.Problem, repaired time.Time) bool {
 	basis := rep.BasisOf(p)
 	isPresent := func(r report.Reading) bool {
 		if !r.Logged {
@@ -110,9 +129,9 @@ func (x Proof) IsLeftover(rep *report.Report, p report.Problem, repaired time.Ti
 	return isCauseOver && (p.ID == x.ID || !slices.ContainsFunc(basis.Symptoms, isPresent))
 }
 
-// HasTestedAllOf reports whether a problem is an outage of only such functions as the proof tests.
+// hasTestedAllOf reports whether a problem is an outage of only such functions as the proof tests.
 // For example, the errors of a kubelet that could not start are a problem of their own beside the file that it lacked.
-func (x Proof) HasTestedAllOf(rep *report.Report, p report.Problem) bool {
+func (x Proof) hasTestedAllOf(rep *report.Report, p report.Problem) bool {
 	stopped := rep.StoppedFunctions(p)
 	isUntested := func(f function.Function) bool { return !slices.Contains(x.Functions, f) }
 	return len(stopped) > 0 && !slices.ContainsFunc(stopped, isUntested)

@@ -260,7 +260,7 @@ func TestOnlyAChangeWithoutAMeasuredSymptomIsALeftover(t *testing.T) {
 		p := &s.Problems[0]
 		p.Status, p.Condition = checks.Warning, condition.ConfigChanged
 		p.Symptoms = []report.Symptom{{Check: "errors", Target: target, Status: checks.Warning}}
-		if got := (Proof{}).IsLeftover(&s.Report, *p, repaired); got != want {
+		if got := (Proof{}).IsLeftover(new(report.Report), &s.Report, *p, repaired); got != want {
 			t.Errorf("with a symptom that is logged (%t): got %t", isLogged, got)
 		}
 	}
@@ -270,7 +270,7 @@ func TestALoggedProblemIsALeftoverOnlyIfItsErrorsPrecedeTheRepair(t *testing.T) 
 	for lastLogged, want := range map[time.Duration]bool{-time.Second: true, time.Second: false} {
 		s := at(time.Minute).problem("swap", "kubelet-log")
 		s.Findings[0].Logged, s.Findings[0].Periods = true, []report.Period{{To: repaired.Add(lastLogged)}}
-		if got := (Proof{ID: "swap"}).IsLeftover(&s.Report, s.Problems[0], repaired); got != want {
+		if got := (Proof{ID: "swap"}).IsLeftover(new(report.Report), &s.Report, s.Problems[0], repaired); got != want {
 			t.Errorf("last logged %s after the repair: got %t", lastLogged, got)
 		}
 	}
@@ -298,8 +298,22 @@ func TestAProofHasTestedOnlyTheOutageOfItsOwnFunctions(t *testing.T) {
 		"another function":  {at(time.Second).problem("log", "log-start").function(function.DNS, function.Fails), false},
 		"no outage":         {at(time.Second).problem("log", "log-start"), false},
 	} {
-		if got := x.HasTestedAllOf(&c.after.Report, c.after.Problems[0]); got != c.want {
+		if got := x.hasTestedAllOf(&c.after.Report, c.after.Problems[0]); got != c.want {
 			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+func TestRestartsAreALeftoverOnlyIfTheRepairedProblemHadStoppedTheProcess(t *testing.T) {
+	for node, want := range map[string]bool{"cp-1": true, "cp-2": false} {
+		before, after := at(-time.Minute).problem("disk", "slow-fsync"), at(time.Minute).problem("restarts", "kcm-restarts")
+		p := &after.Problems[0]
+		p.Status, p.Condition, p.Subject.Node = checks.Warning, condition.ProcessRestarting, "cp-1"
+		lost := report.Symptom{Status: checks.Warning}
+		lost.Subject.Node = node
+		before.Problems[0].Symptoms = []report.Symptom{lost}
+		if got := (Proof{ID: "disk"}).IsLeftover(&before.Report, &after.Report, *p, repaired); got != want {
+			t.Errorf("after a symptom on %s: got %t", node, got)
 		}
 	}
 }
