@@ -40,6 +40,8 @@ type prober struct {
 	user, root *kubernetes.Clientset
 	// These are from before any change.
 	token, webIP, apiIP, dnsIP string
+	// podOwner is the standing Service. Without an owner, a probe's pod that ends during an edit would count as lost.
+	podOwner metav1.OwnerReference
 	// bare is set in a series of edits or repairs, until that pod is lost.
 	bare *barePod
 }
@@ -95,6 +97,9 @@ func (p *prober) install(ctx context.Context) error {
 			return err
 		}
 		*ip = service.Spec.ClusterIP
+		if service.Name == web {
+			p.podOwner = metav1.OwnerReference{APIVersion: "v1", Kind: "Service", Name: web, UID: service.UID, Controller: new(true)}
+		}
 	}
 	p.token, err = issueToken(ctx, p.root)
 	return err

@@ -121,6 +121,7 @@ func (r *round) pod(ctx context.Context, suffix, node string) (*corev1.Pod, erro
 	}
 	pod = &corev1.Pod{ObjectMeta: r.meta(suffix), Spec: webPod()}
 	pod.Spec.NodeName = node
+	pod.OwnerReferences = []metav1.OwnerReference{r.podOwner}
 	return pods.Create(ctx, pod, metav1.CreateOptions{})
 }
 
