@@ -13,7 +13,8 @@ import (
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
-// A Detail says how a preview shows the objects that are created or deleted. Any other change is always a diff.
+// A Detail says how a preview shows the objects that are created or deleted, or that get another caBundle.
+// Any other change is always a diff.
 type Detail int
 
 // The details.
@@ -43,6 +44,15 @@ func (c objectChange) creates() bool { return c.now == nil && c.next != nil }
 func (c objectChange) deletes() bool { return c.now != nil && c.next == nil }
 func (c objectChange) kind() string  { return meta(c.either()).GetKind() }
 
+// changesOnlyCABundles reports whether a diff would have only long lines of base64, one pair for each webhook.
+func (c objectChange) changesOnlyCABundles() bool {
+	if c.now == nil || c.next == nil {
+		return false
+	}
+	fields := changedFields(c.Before, c.After, "")
+	return len(fields) > 0 && !slices.ContainsFunc(fields, func(field string) bool { return !strings.HasSuffix(field, ".caBundle") })
+}
+
 func (c objectChange) name() string {
 	m := meta(c.either())
 	return strings.TrimPrefix(m.GetNamespace()+"/"+m.GetName(), "/")
@@ -51,7 +61,7 @@ func (c objectChange) name() string {
 // diff shows the changes of a preview.
 func (e *Edit) diff(changes []objectChange) string {
 	var diffs string
-	var created, deleted []objectChange
+	var created, deleted, trusting []objectChange
 	for _, c := range changes {
 		isTold := e.restoresDefaults || !slices.Contains(grantingKinds, c.kind())
 		switch {
@@ -59,11 +69,14 @@ func (e *Edit) diff(changes []objectChange) string {
 			created = append(created, c)
 		case e.Detail == Brief && c.deletes():
 			deleted = append(deleted, c)
+		case e.Detail == Brief && c.changesOnlyCABundles():
+			trusting = append(trusting, c)
 		default:
 			diffs += c.diff(e.Detail == WholeIfFew && len(changes) > few)
 		}
 	}
-	return summarize("creates", created, mostNamed) + summarize("deletes", deleted, len(deleted)) + diffs
+	return summarize("creates", created, mostNamed) + summarize("deletes", deleted, len(deleted)) +
+		summarize("changes the caBundle of", trusting, few) + diffs
 }
 
 // diff is a unified diff, unless the object comes or goes and has only one line.

@@ -76,3 +76,20 @@ func TestABriefPreviewNamesEveryDeletedObject(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAPlanShowsNewCABundlesInOneLine(t *testing.T) {
+	withWebhook := func(fields string) document {
+		return parse(t, "{kind: ValidatingWebhookConfiguration, metadata: {name: guard}, webhooks: [{"+fields+"}]}")
+	}
+	before := withWebhook("failurePolicy: Fail, clientConfig: {caBundle: b2xk}")
+	for fields, want := range map[string]string{
+		"failurePolicy: Fail, clientConfig: {caBundle: bmV3}":   "changes the caBundle of ValidatingWebhookConfiguration guard\n",
+		"failurePolicy: Ignore, clientConfig: {caBundle: bmV3}": "+  failurePolicy: Ignore",
+	} {
+		after := withWebhook(fields)
+		e := &Edit{Detail: Brief}
+		if got := e.diff([]objectChange{{&object{Before: before, After: after}, before, after}}); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
