@@ -219,3 +219,14 @@ func TestTheSameChangeOfAnotherObjectIsShownOnce(t *testing.T) {
 	_, s := repairOf(t, steps...)
 	s.expect(proof.Fixed, false, "+paused: false", "resume deployment/worker", "the same change as in step 1")(s.Guide(t.Context()))
 }
+
+func TestARestartIsAnnouncedOnce(t *testing.T) {
+	for notes, want := range map[string]string{"restarts kube-scheduler, which is healthy\n": "which is healthy", "": "This restarts"} {
+		c, s := repairOf(t, threeNodes(txn.Shown{Host: "cp-1", Text: notes}))
+		c.faults[0].steps[0].Restarts = "kube-scheduler"
+		s.expect(proof.Fixed, false, want)(s.Guide(t.Context()))
+		if got := strings.Count(s.output.String(), "estarts kube-scheduler"); got != 1 {
+			t.Errorf("it is announced %d times:\n%s", got, s.output)
+		}
+	}
+}

@@ -34,6 +34,10 @@ type Change struct {
 
 // Plan lists steps with their changes, and names those that cannot be undone. total is the number of steps in the whole plan.
 func Plan(s *layout.Screen, steps []Step, total int) {
+	steps = slices.Clone(steps)
+	for i := range steps {
+		steps[i].leaveRestartToPreview()
+	}
 	list(s, steps, total, lineOf)
 	var final []int
 	for _, step := range steps {
@@ -49,6 +53,21 @@ func Plan(s *layout.Screen, steps []Step, total int) {
 		s.Row("Undo", stepNumbers(final)+" cannot be undone.")
 	case slices.ContainsFunc(steps, isJournaled):
 		s.Row("Undo", "What the plan edits is saved first, and can be restored.")
+	}
+}
+
+// leaveRestartToPreview drops the remedy's sentence about a restart if a note of the preview says the same, from fresher facts.
+func (step *Step) leaveRestartToPreview() {
+	isInPreview := func(text string) bool {
+		return slices.ContainsFunc(step.notes(), func(note string) bool { return strings.Contains(note, text) })
+	}
+	if isInPreview("restarts " + step.Restarts) {
+		step.Restarts = ""
+	}
+	if step.Parts != nil && isInPreview(step.Parts.SideEffect) {
+		parts := *step.Parts
+		parts.SideEffect = ""
+		step.Parts = &parts
 	}
 }
 
