@@ -45,6 +45,25 @@ const (
 
 var growthHorizonAt = checks.NewThreshold("horizon", checks.InSeconds, checks.Secs(growthHorizon), "until the quota is reached at the present rate", growthSource)
 
+// The measurements of a database that grows.
+const (
+	writtenField = "written"
+	fullInField  = "full in"
+)
+
+// FullIn returns when a database reaches its quota, by the measurements of a finding of [DBGrowth].
+func FullIn(measurements []checks.Measurement) (_ time.Duration, isGrowing bool) {
+	for _, m := range measurements {
+		switch m.Field {
+		case writtenField:
+			return time.Duration(float64(retained) * max(0, m.Limit.Number) / m.Value.Number), true
+		case fullInField:
+			return time.Duration(m.Value.Number * float64(time.Second)), true
+		}
+	}
+	return 0, false
+}
+
 func dbGrowth(p *checks.Pass) {
 	for m, w := range checks.Each(p, etcd.WriteMetrics) {
 		db, gap := checks.Of(p, etcd.DB, m)
@@ -67,12 +86,12 @@ func dbGrowth(p *checks.Pass) {
 		case history >= room && rate > 0:
 			v = p.Warn(m, "write rate is %s/s, so %s of revision history will not fit in the %s left below the quota", checks.Bytes(int64(rate)), checks.Span(retained), checks.BytesOf(max(0, room))).
 				WithEffect("at this rate the database is full in %s", checks.Span(time.Duration(max(0, room)/rate*float64(time.Second)))).
-				SawAmount(etcd.WriteMetrics, "written", checks.BytesOf(history).As("%s in %s", checks.BytesOf(history), checks.Span(retained)), checks.BytesOf(room), retainedSource)
+				SawAmount(etcd.WriteMetrics, writtenField, checks.BytesOf(history).As("%s in %s", checks.BytesOf(history), checks.Span(retained)), checks.BytesOf(room), retainedSource)
 		case ok && full <= p.Span(growthHorizonAt):
 			v = p.Warn(m, "database is growing fast, by %.0f new keys in %s (%s/s)", w.New(), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(w.New()*keySize(w)/w.Bytes.Elapsed))).
 				WithEffect("the %s left below the quota will be full in %s", checks.Bytes(int64(room)), checks.Span(full)).
 				Record(etcd.WriteMetrics, checks.Measurement{
-					Field: "full in", Value: checks.SpanOf(full), Limit: checks.SpanOf(p.Span(growthHorizonAt)), Floor: true, Source: growthSource,
+					Field: fullInField, Value: checks.SpanOf(full), Limit: checks.SpanOf(p.Span(growthHorizonAt)), Floor: true, Source: growthSource,
 				}).Number("full", full.Seconds()).TooFew() // a burst may be over soon
 		default:
 			v = p.OK(m, "write rate is %s/s, %.0f new keys in %s; %s left below the quota", checks.Bytes(int64(rate)), max(0, w.New()), checks.Seconds(w.Bytes.Elapsed), checks.Bytes(int64(max(0, room)))).

@@ -1,10 +1,11 @@
 // Package proof says whether a repair has ended a problem. A proof is a set of tests that fail before the repair and
-// must pass after it. There are four kinds:
+// must pass after it. There are five kinds:
 //
 //   - A finding ends, such as a Lease that is not renewed or a namespace that is not deleted (findings.go).
 //   - A function works, such as scheduling. Where it can, ktriage tries it with a test pod (functions.go).
 //   - The pods that were held up move on (victims.go).
 //   - A latency is back near its usual value (latency.go).
+//   - The room that was made in etcd lasts (growth.go).
 //
 // The tests alone give the result. Other problems of a later report only explain a test that fails.
 package proof
@@ -51,6 +52,8 @@ type Proof struct {
 	Latency *budget.Budget `json:"latency,omitempty"`
 	// NeedsWindow says that a test rests on a rate, which one sample does not show.
 	NeedsWindow bool `json:"needsWindow,omitempty"`
+	// WatchesGrowth says that the repair makes room in etcd, which a client may fill again.
+	WatchesGrowth bool `json:"watchesGrowth,omitempty"`
 
 	earlierFields
 }
@@ -72,6 +75,7 @@ func Of(rep *report.Report, p report.Problem) Proof {
 	x := Proof{ID: p.ID, Headline: p.Root().Headline(), Since: rep.StartedAt, Victims: p.Victims, IsOutage: len(stopped) > 0}
 	x.addFunctions(rep, p, stopped)
 	x.addLatency(p)
+	x.addGrowth(p)
 	x.addFindings(rep, p)
 	return x
 }

@@ -317,3 +317,16 @@ func TestRestartsAreALeftoverOnlyIfTheRepairedProblemHadStoppedTheProcess(t *tes
 		}
 	}
 }
+
+func TestRoomInEtcdMustLast(t *testing.T) {
+	x := at(-time.Minute).problem("full", "alarm").with(func(r *report.Report) { r.Problems[0].Condition = condition.NoSpaceAlarm }).proof(t)
+	growing := func(m checks.Measurement) *state {
+		after := at(0).finding("alarm", checks.OK).finding("etcd-db-growth", checks.Warning)
+		after.Findings[1].Measurements = []checks.Measurement{m}
+		return after
+	}
+	history := checks.Measurement{Field: "written", Value: checks.BytesOf(1000), Limit: checks.BytesOf(200)}
+	expect(t, "ten minutes of history are five times the room", x, growing(history), Improved, "full again in about 2m")
+	expect(t, "new keys fill it soon", x, growing(checks.Measurement{Field: "full in", Value: checks.SpanOf(5 * time.Minute)}), Improved, "about 5m")
+	expect(t, "there is time", x, growing(checks.Measurement{Field: "full in", Value: checks.SpanOf(40 * time.Minute)}), Fixed, "its summary")
+}

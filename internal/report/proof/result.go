@@ -94,7 +94,7 @@ type Result struct {
 
 // Judge makes the tests.
 func (x Proof) Judge(seen Observation) Result {
-	tests := slices.Concat(x.testLatency(seen), x.testVictims(seen), x.testFunctions(seen), x.testFindings(seen))
+	tests := slices.Concat(x.testLatency(seen), x.testVictims(seen), x.testFunctions(seen), x.testFindings(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
 	r := Result{Tests: tests}
 	switch {
