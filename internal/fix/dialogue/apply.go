@@ -133,7 +133,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.diagnosedCluster = now
 	}
 	earlier := l.latest
-	result := l.prove(ctx, record.Problem, view, wait)
+	result := l.prove(ctx, record.Problem, view, wait, l.Console.Now().Sub(l.changeBegan) >= heldTime)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)

@@ -68,7 +68,8 @@ type Loop struct {
 	// latest is the newest report, and diagnosedCluster the cluster that was selected when the first diagnosis began.
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
-	success          *success // the last one
+	success          *success  // the last one
+	changeBegan      time.Time // the latest step that changes a setting
 	hasPrinted       bool
 	hasOfferedNodes  bool
 	hasDeclinedHosts bool

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -17,6 +18,9 @@ type operator struct {
 }
 
 func (o *operator) Begin(record *sequence.Record, step int) {
+	if !edit.OnlyHastens(record.Steps[step].Fix.Action) {
+		o.changeBegan = o.Console.Now()
+	}
 	title := fixview.Title(record.Steps[step].Remedy)
 	if record.Stage == sequence.Undoing {
 		title = fixview.UndoTitle(record.Steps[step].Remedy)

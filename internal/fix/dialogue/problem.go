@@ -188,7 +188,7 @@ func (l *Loop) treat(ctx context.Context, p report.Problem) (proof.Result, error
 	if !asks || !l.Console.Ask(ctx, "Have you done that, and should ktriage check the result?") {
 		return proof.Result{}, errNoPlan
 	}
-	result := l.prove(ctx, x, l.verificationView(p), l.Wait)
+	result := l.prove(ctx, x, l.verificationView(p), l.Wait, false)
 	l.draw(func(s *layout.Screen) { fixview.Verdict(s, x, result, l.latest, l.Verbose) })
 	if result.Verdict == proof.Fixed {
 		l.succeed(ctx, success{x, earlier, result.Repaired})

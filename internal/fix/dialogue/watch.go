@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -23,6 +24,8 @@ const (
 	settleTime = 20 * time.Second
 	// reconnectTime is how long clients of an API server that was down may take to list again, and then to get their Lease.
 	reconnectTime = 100 * time.Second
+	// heldTime is how long an edit watches for a late crash. A step that has taken less has not done that.
+	heldTime = 10 * time.Second
 	// longestPause is the most time between two looks.
 	longestPause = 5 * time.Second
 )
@@ -53,7 +56,8 @@ type obstacle struct {
 //
 // While a test fails, most looks run only the proof's own checks. The result always comes from a whole diagnosis. That is
 // also a second look, which catches a fault that returns at once, such as a webhook that a GitOps controller creates again.
-func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions, limit time.Duration) proof.Result {
+// If the last change has been watched already, as wasHeld says, the first look is a whole one.
+func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions, limit time.Duration, wasHeld bool) proof.Result {
 	w := watch{Loop: l, proof: x, view: watchingView(view, x), repaired: l.Console.Now()}
 	w.diagnosed = w.repaired
 	if limit > 0 {
@@ -67,7 +71,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 	for looks := 0; ; looks++ {
 		elapsed := l.Console.Now().Sub(w.repaired)
 		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
-		mayHavePassed := looks > 0 && result.Verdict != proof.NotFixed
+		mayHavePassed := (looks == 0 && wasHeld) || (looks > 0 && result.Verdict != proof.NotFixed)
 		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
 		result = w.look(ctx, isWhole)
 		if isLast || ctx.Err() != nil || (isWhole && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
@@ -89,7 +93,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 // watchingView returns the view of a whole diagnosis after a repair.
 func watchingView(view run.DoctorOptions, x proof.Proof) run.DoctorOptions {
 	switch {
-	case !x.NeedsWindow:
+	case !x.NeedsWindow && !x.WatchesGrowth:
 		view.Source.Window = stateWindow
 	case !view.Source.WindowSet:
 		view.Source.Window = rateWindow
@@ -118,6 +122,11 @@ func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
 	seen := proof.Observation{Report: rep, Repaired: w.repaired}
 	seen.Canaries, seen.AwaitsCanary = w.trial.results()
 	result := w.proof.Judge(seen)
+	if isWhole && seen.AwaitsCanary && result.Verdict == proof.CannotTell { // that is quicker than another diagnosis
+		w.pause(ctx, longestPause)
+		seen.Canaries, seen.AwaitsCanary = w.trial.results()
+		result = w.proof.Judge(seen)
+	}
 	if isWhole {
 		w.latest, w.diagnosed = rep, w.Console.Now()
 	} else {
@@ -160,7 +169,9 @@ func (w *watch) needsRepair(p report.Problem) bool {
 	case p.CauseEnded, p.Dormant:
 		return false
 	case w.mayReconnect():
-		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0
+		// The backend of a webhook exits without the API server, and its kubelet may not have reported its new start.
+		isOfWorkload := p.Component == collectors.Webhooks || p.Component == collectors.Pods
+		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0 && !(isOfWorkload && w.proof.KubeletsReconnect)
 	}
 	return p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely
 }
