@@ -54,6 +54,7 @@ type Node struct {
 	freeBytes   func(ctx context.Context, path string) (uint64, error)
 
 	hasRestartedStuckKubelet bool
+	hanging                  hangList
 
 	// These read etcd.
 	lastValue func(s store, ctx context.Context, key string) []byte

@@ -125,7 +125,9 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 			in.running = true
 			in.running = in.probe(ctx) == nil
 		}
-		check(in.pod.Name, in, func(p *part) error { return p.probe(ctx) })
+		check(in.pod.Name, in, func(*part) error {
+			return n.hanging.ask(ctx, fmt.Sprint(in.pod.Name, " ", in.process, " ", in.running), in.probe)
+		})
 		if file := in.pod.OnNode(in.pod.Flag("kubeconfig")); file != "" {
 			w.kubeconfigs[file] = true
 		}
@@ -142,8 +144,10 @@ func (e *Edit) observe(ctx context.Context, d txn.Direction) view {
 	}
 	for file := range w.kubeconfigs {
 		check(access(file), part{}, func(*part) error {
-			_, err := n.askAPI(ctx, file, "/api")
-			return err
+			return n.hanging.ask(ctx, access(file), func(ctx context.Context) error {
+				_, err := n.askAPI(ctx, file, "/api")
+				return err
+			})
 		})
 	}
 	check(kubelet, part{}, func(p *part) error { return n.probeKubelet(ctx, p) })
