@@ -91,10 +91,10 @@ func (a *app) fixRetryWorkloads() *cobra.Command {
 		Short: "Make controllers retry the pods that were rejected",
 		Long: `A controller waits for up to 16 minutes before it retries a rejected pod. This
 ends that wait for every ReplicaSet, StatefulSet, DaemonSet and Job whose pods
-were rejected, or whose status is out of date, in all namespaces. It sets an
-annotation on each, and removes it again. It skips a workload if a dry run shows
-that admission would change its spec, because that would start a rollout. It
-does the same for each Terminating namespace whose deletion has failed.
+were rejected, or that lacks pods despite its status, in all namespaces. It sets
+an annotation on each, and removes it again. It skips a workload if a dry run
+shows that admission would change its spec, because that would start a rollout.
+It does the same for each Terminating namespace whose deletion has failed.
 
 Exit codes: 0 done, 4 refused or no workload to retry, 64 usage error.`,
 		Example:           "  ktriage fix " + edit.RetryCommand,

@@ -49,7 +49,7 @@ func (c objectChange) changesOnlyCABundles() bool {
 	if c.now == nil || c.next == nil {
 		return false
 	}
-	fields := changedFields(c.Before, c.After, "")
+	fields := changedFields(bare(c.now), c.next, "")
 	return len(fields) > 0 && !slices.ContainsFunc(fields, func(field string) bool { return !strings.HasSuffix(field, ".caBundle") })
 }
 
@@ -76,7 +76,7 @@ func (e *Edit) diff(changes []objectChange) string {
 		}
 	}
 	return summarize("creates", created, mostNamed) + summarize("deletes", deleted, len(deleted)) +
-		summarize("changes the caBundle of", trusting, few) + diffs
+		summarize("changes the caBundle of", trusting, len(trusting)) + diffs
 }
 
 // diff is a unified diff, unless the object comes or goes and has only one line.

@@ -64,12 +64,18 @@ func (w podCount) isRejected(failedCreate map[types.UID]bool) bool {
 	})
 }
 
-// hasStaleStatus reports whether a status is behind the spec, or counts pods that are gone. A controller that has lacked
-// its permissions could write neither the status nor an Event. livePods may be nil.
-func (w podCount) hasStaleStatus(kind string, livePods map[types.UID]int) bool {
-	isUnobserved := kind != "Job" && w.Status.ObservedGeneration < w.Metadata.Generation
-	counted := w.Status.Replicas + w.Status.CurrentNumberScheduled + w.Status.Active
-	return isUnobserved || (livePods != nil && livePods[w.Metadata.UID] < counted)
+// lacksPodsInSilence reports whether a workload lacks pods, although its status does not show that. A controller without
+// its permissions can write neither a status nor an Event. livePods may be nil.
+func (w podCount) lacksPodsInSilence(kind string, livePods map[types.UID]int) bool {
+	live := livePods[w.Metadata.UID]
+	switch {
+	case livePods == nil:
+		return false
+	case kind != "Job" && w.Status.ObservedGeneration < w.Metadata.Generation:
+		// For any other kind, the retry could start a rollout that the operator has not seen.
+		return kind == "ReplicaSet" && live < *cmp.Or(w.Spec.Replicas, new(1))
+	}
+	return !w.Spec.Suspend && live < w.Status.Replicas+w.Status.CurrentNumberScheduled+w.Status.Active
 }
 
 // mostCountedPods keeps the count to one request.
@@ -117,7 +123,7 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 		}
 		for _, w := range all {
 			m := w.Metadata
-			waits := (w.lacksPods(kind) && w.isRejected(failedCreate)) || w.hasStaleStatus(kind, livePods)
+			waits := (w.lacksPods(kind) && w.isRejected(failedCreate)) || w.lacksPodsInSilence(kind, livePods)
 			if m.DeletionTimestamp != nil || !waits {
 				continue
 			}
