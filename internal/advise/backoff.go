@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 func (p planner) withBackOffEnd(steps []advice.Step) []advice.Step {
 	nodes := p.reachedControlPlane()
 	here := p.subject
-	if len(nodes) == 0 || (!here.Merged && here.Connection.HasHostRoot()) {
+	if !slices.ContainsFunc(p.problem.Findings()[1:], showsExit) || len(nodes) == 0 || (!here.Merged && here.Connection.HasHostRoot()) {
 		return steps
 	}
 	here.At.Away = here.Merged
@@ -31,12 +32,8 @@ func (p planner) withBackOffEnd(steps []advice.Step) []advice.Step {
 	if !applies {
 		return steps
 	}
-	hasExit := slices.ContainsFunc(p.problem.Findings()[1:], showsExit)
 	return completeRepairs(steps, start, func(repair []advice.Step) bool {
-		if slices.ContainsFunc(repair, isLeftToOperator) {
-			return false
-		}
-		return slices.ContainsFunc(repair, renewsSeveralNodes) || (hasExit && !slices.ContainsFunc(repair, endsBackOff))
+		return !slices.ContainsFunc(repair, isLeftToOperator) && !slices.ContainsFunc(repair, endsBackOff)
 	})
 }
 
@@ -61,21 +58,9 @@ func isLeftToOperator(s advice.Step) bool {
 	return (s.Action == nil && s.Equivalent == nil) || !s.CanBePasted()
 }
 
-func fileEditOf(s advice.Step) *edit.File {
-	if file, isFile := s.Action.(*edit.File); isFile {
-		return file
-	}
-	return s.Equivalent
-}
-
 // endsBackOff reports whether a step starts the exited components of its nodes by itself, as an edit of their files does.
 func endsBackOff(s advice.Step) bool {
-	file := fileEditOf(s)
+	file, _ := s.Action.(*edit.File)
+	file = cmp.Or(file, s.Equivalent)
 	return file != nil && file.Kind != edit.Unit
-}
-
-// renewsSeveralNodes reports whether the first nodes of a step have to wait for etcd's quorum, and so may back off again.
-func renewsSeveralNodes(s advice.Step) bool {
-	file := fileEditOf(s)
-	return file != nil && file.Kind == edit.Credentials && len(s.Place.Nodes) > 1
 }

@@ -114,7 +114,7 @@ func (d *deputy) Confirm(ctx context.Context) bool {
 	if difference != Same && !d.runner.Operator.Reconfirm(ctx, text, difference) {
 		return false
 	}
-	if difference == Same && d.isUnseen {
+	if difference == Same && d.isUnseen && (change.Host == "" || change.String() != "") {
 		d.runner.Operator.Show(text)
 	}
 	d.runner.written.add(change)
