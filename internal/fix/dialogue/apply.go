@@ -133,7 +133,8 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.diagnosedCluster = now
 	}
 	earlier := l.latest
-	result := l.prove(ctx, record.Problem, view, wait, l.Console.Now().Sub(l.changeBegan) >= heldTime)
+	wasHeld := !l.changeBegan.IsZero() && l.Console.Now().Sub(l.changeBegan) >= heldTime
+	result := l.prove(ctx, record.Problem, view, wait, wasHeld)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
@@ -154,9 +155,10 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 }
 
 // succeed prepares for the next problem. The diagnosis of a proof has a short window and no probe, so it may lack one.
+// It may also take the burst of work after the repair for one, such as two preemption attempts in a second.
 func (l *Loop) succeed(ctx context.Context, s success) {
 	l.success = &s
-	if l.Interactive || l.View.Source.Probe.On || hasOtherRate(s.before, s.proof) {
+	if l.Interactive || l.View.Source.Probe.On || hasOtherRate(s.before, s.proof) || hasOtherRate(l.latest, s.proof) {
 		l.refresh(ctx)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
@@ -95,10 +94,7 @@ func (l *Loop) isOver(p report.Problem) bool {
 	if proof.IsAftermath(p) || l.success == nil {
 		return proof.IsAftermath(p)
 	}
-	_, wasThere := findProblem(l.success.before, p.ID)
-	// The short window of a proof has the burst of work that follows a repair, such as two preemption attempts in a second.
-	isBurst := !wasThere && p.Status == checks.Warning && l.latest.WindowSeconds < rateWindow.Seconds() && proof.Of(l.latest, p).NeedsWindow
-	return isBurst || l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
+	return l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

@@ -58,7 +58,9 @@ func (o *operator) Reconfirm(ctx context.Context, preview string, d sequence.Dif
 	if o.Yes {
 		return d != sequence.Overtaken
 	}
-	return o.Console.Ask(ctx, "Continue?")
+	agreed := o.Console.Ask(ctx, "Continue?")
+	o.changeBegan = o.Console.Now()
+	return agreed
 }
 
 func (o *operator) Decide(ctx context.Context, question string) bool {

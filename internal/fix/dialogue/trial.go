@@ -40,6 +40,7 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 	running.Go(func() {
 		nodes := x.Nodes
 		var first []canary.Result // of the one that has passed on a node of its choice
+		failures := map[string]canary.Result{}
 		for {
 			results := l.runCanaries(ctx, x.Stages(), nodes)
 			left = append(left, slices.DeleteFunc(slices.Clone(results), func(r canary.Result) bool { return r.Left == "" })...)
@@ -52,8 +53,8 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 					continue
 				}
 			}
-			if first != nil { // a further node that is full, for example, says nothing
-				results = append(slices.DeleteFunc(results, hasNoFailure), first...)
+			if first != nil {
+				results = append(openFailures(failures, nodes, results, x.Stages()), first...)
 			}
 			t.publish(results)
 			if areDone(results, x.Stages()) || run.Sleep(ctx, time.Second) != nil {
@@ -96,8 +97,21 @@ func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []s
 	return results
 }
 
-func hasNoFailure(r canary.Result) bool {
-	return !slices.ContainsFunc(r.Steps, func(s canary.Step) bool { return s.Outcome == canary.Failed || s.Outcome == canary.Flaky })
+// openFailures notes the results on some nodes, and returns the latest failure of each node on which no pod has started since.
+// A skipped pod says nothing: its node may be full, or may have been tainted because its kubelet stays down.
+func openFailures(failures map[string]canary.Result, nodes []string, results []canary.Result, stages []canary.Stage) (open []canary.Result) {
+	hasFailed := func(s canary.Step) bool { return s.Outcome == canary.Failed || s.Outcome == canary.Flaky }
+	for i, node := range nodes {
+		if slices.ContainsFunc(results[i].Steps, hasFailed) {
+			failures[node] = results[i]
+		} else if areDone(results[i:i+1], stages) {
+			delete(failures, node)
+		}
+		if failure, isOpen := failures[node]; isOpen {
+			open = append(open, failure)
+		}
+	}
+	return open
 }
 
 func areDone(results []canary.Result, stages []canary.Stage) bool {

@@ -42,6 +42,9 @@ type watch struct {
 	// obstacle is what has kept the proof from passing in each whole diagnosis since obstacleSince.
 	obstacle      obstacle
 	obstacleSince time.Time
+	// growth is the latest result by which etcd is about to fill again, and grew its time.
+	growth proof.Result
+	grew   time.Time
 }
 
 // An obstacle keeps a proof from passing, and will not end by itself. At most one field is set, and the zero value is no obstacle.
@@ -73,7 +76,7 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
 		mayHavePassed := (looks == 0 && wasHeld) || (looks > 0 && result.Verdict != proof.NotFixed)
 		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
-		result = w.look(ctx, isWhole)
+		result = w.rememberGrowth(w.look(ctx, isWhole))
 		if isLast || ctx.Err() != nil || (isWhole && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
 			result.Repaired = w.repaired
 			result.Took = l.Console.Now().Sub(w.repaired)
@@ -135,6 +138,18 @@ func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
 	return result
 }
 
+// rememberGrowth keeps one quiet window from ending the growth of etcd, because a client may write in batches.
+func (w *watch) rememberGrowth(result proof.Result) proof.Result {
+	switch now := w.Console.Now(); {
+	case !w.proof.WatchesGrowth:
+	case result.Verdict == proof.Improved:
+		w.growth, w.grew = result, now
+	case result.Verdict == proof.Fixed && now.Sub(w.grew) < settleTime:
+		return w.growth
+	}
+	return result
+}
+
 // cannotPass takes the result of each whole diagnosis. It reports whether one obstacle has stayed that will not end by itself.
 func (w *watch) cannotPass(result proof.Result) bool {
 	var found obstacle
@@ -169,9 +184,9 @@ func (w *watch) needsRepair(p report.Problem) bool {
 	case p.CauseEnded, p.Dormant:
 		return false
 	case w.mayReconnect():
-		// The backend of a webhook exits without the API server, and its kubelet may not have reported its new start.
-		isOfWorkload := p.Component == collectors.Webhooks || p.Component == collectors.Pods
-		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0 && !(isOfWorkload && w.proof.KubeletsReconnect)
+		// For example, the backend of a webhook exits without the API server, and its kubelet may not have reported its new start.
+		needsKubelet := slices.Contains([]collectors.Component{collectors.Webhooks, collectors.Pods, collectors.Nodes}, p.Component)
+		return p.Confidence == diagnose.Confirmed && len(p.Plans) > 0 && !(needsKubelet && w.proof.KubeletsReconnect)
 	}
 	return p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Likely
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -36,17 +37,41 @@ func TestAWebhookGetsTimeToComeBackAfterAnOutageOfTheAPIServer(t *testing.T) {
 	}
 }
 
-func TestANewWarningAboutARateNeedsAWholeWindow(t *testing.T) {
-	for window, isOver := range map[float64]bool{1: true, 10: false} {
-		rate := report.Finding{Check: "preemptions", Status: checks.Warning}
-		rate.ReadFrom.Data = []collectors.SourceName{collectors.SourceName(collectors.Scrape)}
-		p := report.Problem{ID: "new", Check: rate.Check, Status: checks.Warning}
-		l := Loop{
-			latest:  &report.Report{WindowSeconds: window, Findings: []report.Finding{rate}, Problems: []report.Problem{p}},
-			success: &success{before: new(report.Report)},
+func TestANewWarningAboutARateIsDiagnosedAgainWithAWholeWindow(t *testing.T) {
+	rate := report.Finding{Check: "preemptions", Status: checks.Warning}
+	rate.ReadFrom.Data = []collectors.SourceName{collectors.SourceName(collectors.Scrape)}
+	s := newCluster(t).session(t, false)
+	s.diagnosedCluster = s.Cluster()
+	s.latest = &report.Report{Findings: []report.Finding{rate}, Problems: []report.Problem{{ID: "new", Check: rate.Check, Status: checks.Warning}}}
+	s.succeed(t.Context(), success{before: new(report.Report)})
+	if len(s.latest.Problems) > 0 {
+		t.Errorf("the latest report still has %v", s.latest.Problems)
+	}
+}
+
+func TestAQuietWindowBetweenTwoBatchesDoesNotEndTheGrowthOfEtcd(t *testing.T) {
+	now := time.Now()
+	w := watch{Loop: &Loop{Console: &console.Console{Now: func() time.Time { return now }}}, proof: proof.Proof{WatchesGrowth: true}}
+	for i, look := range []struct{ seen, want proof.Verdict }{
+		{proof.Improved, proof.Improved}, {proof.Fixed, proof.Improved}, {proof.Improved, proof.Improved},
+		{proof.Fixed, proof.Improved}, {proof.Fixed, proof.Fixed},
+	} {
+		if got := w.rememberGrowth(proof.Result{Verdict: look.seen}).Verdict; got != look.want {
+			t.Errorf("look %d: got %s, want %s", i+1, got, look.want)
 		}
-		if got := l.isOver(p); got != isOver {
-			t.Errorf("with a window of %v s: got %t", window, got)
+		now = now.Add(settleTime / 2)
+	}
+}
+
+func TestAFailedTestPodCountsUntilOneStartsOnItsNode(t *testing.T) {
+	failures := map[string]canary.Result{}
+	for _, round := range []struct {
+		outcome canary.Outcome
+		open    int
+	}{{canary.Skipped, 0}, {canary.Failed, 1}, {canary.Skipped, 1}, {canary.Done, 0}} {
+		result := canary.Result{Steps: []canary.Step{{Stage: canary.Ready, Outcome: round.outcome}}}
+		if got := openFailures(failures, []string{"cp-3"}, []canary.Result{result}, []canary.Stage{canary.Ready}); len(got) != round.open {
+			t.Errorf("after a pod that is %s: got %d failures, want %d", round.outcome, len(got), round.open)
 		}
 	}
 }

@@ -2,7 +2,9 @@ package proof
 
 import (
 	"slices"
+	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -112,7 +114,9 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 
 func (x Proof) testFunction(f function.Function, seen Observation) Test {
 	observed := x.observe(f, seen.Report)
-	switch {
+	switch cutOff := x.cutOffNodes(seen.Report); {
+	case f == function.StartPods && cutOff != "": // a test pod avoids a node that is NotReady
+		return Test{State: Fails, Text: cutOff}
 	case stages[f] == nil, failsNow(f, seen.Report): // a canary tries only a part of it, and only once
 		return observed
 	case len(seen.Canaries) > 0:
@@ -123,6 +127,25 @@ func (x Proof) testFunction(f function.Function, seen Observation) Test {
 		return Test{State: Pending, Text: "the test of " + f.Noun() + " has not finished"}
 	}
 	return observed
+}
+
+// datingMargin allows for the interval of a kubelet's status reports.
+const datingMargin = 5 * time.Minute
+
+// cutOffNodes describes the nodes that start no pods since an outage of the API server, or returns "".
+// A node that was down long before it is another problem.
+func (x Proof) cutOffNodes(rep *report.Report) string {
+	i := slices.IndexFunc(rep.Functions, func(f function.Status) bool { return f.Name == function.StartPods })
+	if !x.KubeletsReconnect || i < 0 || rep.Functions[i].State != function.Impaired {
+		return ""
+	}
+	for _, p := range rep.Problems {
+		isOlder := !p.FirstSeen.IsZero() && p.FirstSeen.Before(x.Began.Add(-datingMargin))
+		if nodes := badNodes(rep.Functions[i], p); len(nodes) > 0 && p.Impairs(rep.Functions[i]) && !isOlder {
+			return "new pods do not start on " + checks.List(nodes, maxNodes)
+		}
+	}
+	return ""
 }
 
 // failsNow reports whether a function fails by something that was measured, and not only by errors in a log.

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -13,7 +14,8 @@ import (
 const leastRespite = 15 * time.Minute
 
 func (x *Proof) addGrowth(p report.Problem) {
-	x.WatchesGrowth = p.Condition == condition.NoSpaceAlarm || p.Condition == condition.DBNearQuota
+	isFull := func(kind condition.Kind) bool { return kind == condition.NoSpaceAlarm || kind == condition.DBNearQuota }
+	x.WatchesGrowth = isFull(p.Condition) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return isFull(s.Condition) })
 }
 
 func (x Proof) testGrowth(seen Observation) []Test {

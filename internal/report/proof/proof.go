@@ -11,6 +11,7 @@
 package proof
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -43,6 +44,8 @@ type Proof struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// KubeletsReconnect says that the API server was down. Each kubelet then comes back at its own time.
 	KubeletsReconnect bool `json:"kubeletsReconnect,omitempty"`
+	// Began is when the problem was first seen.
+	Began time.Time `json:"began,omitzero"`
 
 	Victims []pending.Victim `json:"victims,omitempty"`
 	// IsOutage says that a function failed altogether. Its victims may then have faults of their own.
@@ -73,6 +76,7 @@ type earlierFields struct {
 func Of(rep *report.Report, p report.Problem) Proof {
 	stopped := rep.StoppedFunctions(p)
 	x := Proof{ID: p.ID, Headline: p.Root().Headline(), Since: rep.StartedAt, Victims: p.Victims, IsOutage: len(stopped) > 0}
+	x.Began = cmp.Or(p.FirstSeen, rep.StartedAt)
 	x.addFunctions(rep, p, stopped)
 	x.addLatency(p)
 	x.addGrowth(p)
@@ -110,7 +114,12 @@ func (x Proof) IsLeftover(before, after *report.Report, p report.Problem, repair
 	if isOld && p.ID != x.ID && !x.hasTestedAllOf(after, p) {
 		return false
 	}
-	return x.hasCausedRestarts(before, p) || x.restsOnThePast(after, p, repaired)
+	hasSettled := endsBefore(after.Find(p.Check, p.Target).Periods, repaired)
+	return (hasSettled && x.hasCausedRestarts(before, p)) || x.restsOnThePast(after, p, repaired)
+}
+
+func endsBefore(periods []report.Period, t time.Time) bool {
+	return len(periods) > 0 && !periods[len(periods)-1].To.After(t)
 }
 
 // hasCausedRestarts reports whether a problem is only a count of restarts, of a process that the repaired problem had stopped.
@@ -126,8 +135,7 @@ func (x Proof) restsOnThePast(rep *report.Report, p report.Problem, repaired tim
 		if !r.Logged {
 			return !r.IsChange
 		}
-		periods := rep.Find(r.Check, r.Target).Periods
-		return len(periods) == 0 || periods[len(periods)-1].To.After(repaired)
+		return !endsBefore(rep.Find(r.Check, r.Target).Periods, repaired)
 	}
 	isCauseOver := p.Condition == condition.ConfigChanged || !slices.ContainsFunc(basis.Causes, isPresent)
 	return isCauseOver && (p.ID == x.ID || !slices.ContainsFunc(basis.Symptoms, isPresent))

@@ -305,15 +305,20 @@ func TestAProofHasTestedOnlyTheOutageOfItsOwnFunctions(t *testing.T) {
 }
 
 func TestRestartsAreALeftoverOnlyIfTheRepairedProblemHadStoppedTheProcess(t *testing.T) {
-	for node, want := range map[string]bool{"cp-1": true, "cp-2": false} {
+	type exit struct {
+		node        string
+		sinceRepair time.Duration
+	}
+	for last, want := range map[exit]bool{{"cp-1", -time.Second}: true, {"cp-2", -time.Second}: false, {"cp-1", time.Second}: false} {
 		before, after := at(-time.Minute).problem("disk", "slow-fsync"), at(time.Minute).problem("restarts", "kcm-restarts")
 		p := &after.Problems[0]
 		p.Status, p.Condition, p.Subject.Node = checks.Warning, condition.ProcessRestarting, "cp-1"
 		lost := report.Symptom{Status: checks.Warning}
-		lost.Subject.Node = node
+		lost.Subject.Node = last.node
+		after.Findings[0].Periods = []report.Period{{To: repaired.Add(last.sinceRepair)}}
 		before.Problems[0].Symptoms = []report.Symptom{lost}
 		if got := (Proof{ID: "disk"}).IsLeftover(&before.Report, &after.Report, *p, repaired); got != want {
-			t.Errorf("after a symptom on %s: got %t", node, got)
+			t.Errorf("%+v: got %t", last, got)
 		}
 	}
 }
@@ -329,4 +334,15 @@ func TestRoomInEtcdMustLast(t *testing.T) {
 	expect(t, "ten minutes of history are five times the room", x, growing(history), Improved, "full again in about 2m")
 	expect(t, "new keys fill it soon", x, growing(checks.Measurement{Field: "full in", Value: checks.SpanOf(5 * time.Minute)}), Improved, "about 5m")
 	expect(t, "there is time", x, growing(checks.Measurement{Field: "full in", Value: checks.SpanOf(40 * time.Minute)}), Fixed, "its summary")
+}
+
+func TestANodeThatAnOutageHasCutOffMustComeBack(t *testing.T) {
+	x := at(-time.Minute).problem("expired", "certificate").function(function.Read, function.Fails).function(function.StartPods, function.Fails).proof(t)
+	for since, want := range map[time.Duration]Verdict{time.Second: NotFixed, -time.Hour: Fixed} {
+		after := at(time.Minute).finding("certificate", checks.OK).problem("not-ready", "node").function(function.StartPods, function.Impaired)
+		after.Problems[0].Subject.Node, after.Problems[0].FirstSeen = "cp-3", repaired.Add(since)
+		after.Functions[0].Nodes = []function.NodeStatus{{Node: "cp-3", State: function.Fails}}
+		after.function(function.Read, function.Works)
+		expect(t, "NotReady since "+since.String(), x, after, want, "new pods", canaryUpTo(canary.Ready, canary.Done))
+	}
 }
