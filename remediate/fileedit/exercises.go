@@ -217,7 +217,7 @@ func (e *Edit) api(ctx context.Context) exercise.Target {
 	return exercise.Target{
 		Node:       n.nodeName(sandboxes),
 		Hostname:   n.found.Name,
-		Kubeconfig: n.identityUnlessHanging,
+		Kubeconfig: n.identity,
 		PodTokens:  e.podTokens,
 	}
 }
@@ -226,7 +226,6 @@ func (e *Edit) api(ctx context.Context) exercise.Target {
 func (e *Edit) exerciseTarget(ctx context.Context, d txn.Direction, v view) exercise.Target {
 	n := e.node
 	t := e.api(ctx)
-	t.Kubeconfig = n.identity // an exercise may ask another API server than the kubeconfig's
 	config := e.kind.kubeletSetup()
 	t.IsLocal = n.root == ""
 	t.ClusterDomain = config.value(d, "clusterDomain")

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestAHangingPartIsWaitedForOnceAndSeenToRecover(t *testing.T) {
+func TestAHangingPartIsWaitedForTwiceAndSeenToRecover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var h hangList
 		recovered := make(chan struct{})
@@ -32,7 +32,7 @@ func TestAHangingPartIsWaitedForOnceAndSeenToRecover(t *testing.T) {
 			}
 		}
 		expect(context.DeadlineExceeded, askWithin)
-		expect(context.DeadlineExceeded, 0)
+		expect(context.DeadlineExceeded, askWithin) // the first may have been a stall
 		time.Sleep(2 * askWithin)
 		expect(context.DeadlineExceeded, 0)
 
