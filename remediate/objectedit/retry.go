@@ -72,8 +72,8 @@ func (w podCount) lacksPodsInSilence(kind string, livePods map[types.UID]int) bo
 	case livePods == nil:
 		return false
 	case kind != "Job" && w.Status.ObservedGeneration < w.Metadata.Generation:
-		// For any other kind, the retry could start a rollout that the operator has not seen.
-		return kind == "ReplicaSet" && live < *cmp.Or(w.Spec.Replicas, new(1))
+		// For any other kind that has pods, the retry could start a rollout that the operator has not seen.
+		return (kind == "ReplicaSet" || live == 0) && live < *cmp.Or(w.Spec.Replicas, new(1))
 	}
 	return !w.Spec.Suspend && live < w.Status.Replicas+w.Status.CurrentNumberScheduled+w.Status.Active
 }

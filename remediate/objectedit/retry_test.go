@@ -18,8 +18,8 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 	s.put(sets+"starting", parse(t, "{metadata: {uid: s}, spec: {replicas: 2}, status: {replicas: 1}}"))
 	s.put(sets+"whole", parse(t, "{metadata: {uid: w}, spec: {replicas: 1}, status: {replicas: 1, "+rejected+"}}"))
 	s.put(sets+"stale", parse(t, "{metadata: {uid: gone}, spec: {replicas: 1}, status: {replicas: 1}}"))
-	s.put("/apis/apps/v1/namespaces/shop/daemonsets/changed", parse(t, "{metadata: {generation: 2}, status: {observedGeneration: 1, currentNumberScheduled: 1}}"))
-	for _, owner := range []string{"s", "w"} {
+	s.put("/apis/apps/v1/namespaces/shop/daemonsets/changed", parse(t, "{metadata: {uid: d, generation: 2}, status: {observedGeneration: 1, currentNumberScheduled: 1}}"))
+	for _, owner := range []string{"s", "w", "d"} {
 		s.put("/api/v1/namespaces/shop/pods/"+owner, parse(t, "{metadata: {ownerReferences: [{uid: "+owner+", controller: true}]}}"))
 	}
 	s.put(jobs+"with-event", parse(t, "{metadata: {uid: a}}"))
