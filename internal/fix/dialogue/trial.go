@@ -83,7 +83,7 @@ func (t *trial) stop() {
 // runCanaries runs one on each of some nodes. Without nodes, it runs one on any node.
 func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []string) []canary.Result {
 	if l.Cluster() != l.diagnosedCluster { // somebody has switched the kubeconfig's context
-		return []canary.Result{{}}
+		return make([]canary.Result, max(1, len(nodes)))
 	}
 	if len(nodes) == 0 {
 		nodes = []string{""}

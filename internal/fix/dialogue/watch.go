@@ -76,8 +76,10 @@ func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions,
 		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
 		mayHavePassed := (looks == 0 && wasHeld) || (looks > 0 && result.Verdict != proof.NotFixed)
 		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
-		result = w.rememberGrowth(w.look(ctx, isWhole))
-		if isLast || ctx.Err() != nil || (isWhole && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
+		seen := w.look(ctx, isWhole)
+		result = w.rememberGrowth(seen)
+		isRemembered := result.Verdict != seen.Verdict
+		if isLast || ctx.Err() != nil || (isWhole && !isRemembered && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
 			result.Repaired = w.repaired
 			result.Took = l.Console.Now().Sub(w.repaired)
 			return result

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -107,7 +108,11 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 		if t.State == Passes {
 			t.Text, t.isWork = success.text, true
 		}
-		all = append(all, t)
+		if success.Function == function.Write && x.WatchesGrowth { // a full etcd stops nothing else by itself
+			all = slices.Insert(all, 0, t)
+		} else {
+			all = append(all, t)
+		}
 	}
 	return all
 }
@@ -132,7 +137,7 @@ func (x Proof) testFunction(f function.Function, seen Observation) Test {
 // datingMargin allows for the interval of a kubelet's status reports.
 const datingMargin = 5 * time.Minute
 
-// cutOffNodes describes the nodes that start no pods since an outage of the API server, or returns "".
+// cutOffNodes describes the nodes that are NotReady or silent since an outage of the API server, or returns "".
 // A node that was down long before it is another problem.
 func (x Proof) cutOffNodes(rep *report.Report) string {
 	i := slices.IndexFunc(rep.Functions, func(f function.Status) bool { return f.Name == function.StartPods })
@@ -141,11 +146,16 @@ func (x Proof) cutOffNodes(rep *report.Report) string {
 	}
 	for _, p := range rep.Problems {
 		isOlder := !p.FirstSeen.IsZero() && p.FirstSeen.Before(x.Began.Add(-datingMargin))
-		if nodes := badNodes(rep.Functions[i], p); len(nodes) > 0 && p.Impairs(rep.Functions[i]) && !isOlder {
+		isOfKubelet := isSilence(p.Condition) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return isSilence(s.Condition) })
+		if nodes := badNodes(rep.Functions[i], p); len(nodes) > 0 && isOfKubelet && !isOlder {
 			return "new pods do not start on " + checks.List(nodes, maxNodes)
 		}
 	}
 	return ""
+}
+
+func isSilence(kind condition.Kind) bool {
+	return kind == condition.NodeNotReady || kind == condition.NodeLeaseStale || kind == condition.NodesSilent
 }
 
 // failsNow reports whether a function fails by something that was measured, and not only by errors in a log.

@@ -340,9 +340,16 @@ func TestANodeThatAnOutageHasCutOffMustComeBack(t *testing.T) {
 	x := at(-time.Minute).problem("expired", "certificate").function(function.Read, function.Fails).function(function.StartPods, function.Fails).proof(t)
 	for since, want := range map[time.Duration]Verdict{time.Second: NotFixed, -time.Hour: Fixed} {
 		after := at(time.Minute).finding("certificate", checks.OK).problem("not-ready", "node").function(function.StartPods, function.Impaired)
+		after.Problems[0].Condition = condition.NodeNotReady
 		after.Problems[0].Subject.Node, after.Problems[0].FirstSeen = "cp-3", repaired.Add(since)
 		after.Functions[0].Nodes = []function.NodeStatus{{Node: "cp-3", State: function.Fails}}
 		after.function(function.Read, function.Works)
 		expect(t, "NotReady since "+since.String(), x, after, want, "new pods", canaryUpTo(canary.Ready, canary.Done))
 	}
+}
+
+func TestTheResultOfRefusedWritesIsThatTheyAreAccepted(t *testing.T) {
+	x := at(-time.Minute).problem("full", "alarm").function(function.Write, function.Fails).function(function.StartPods, function.Works).proof(t)
+	x.WatchesGrowth = true
+	expect(t, "all works", x, at(0).finding("alarm", checks.OK), Fixed, "the cluster accepts changes", canaryUpTo(canary.Ready, canary.Done))
 }
