@@ -113,7 +113,7 @@ webhook_secret: «open sesame»
 secret: «regcred»
 secret: «open-sesame twice»
 using secret: shop/db for the registry
-updated secret: regcred in namespace shop
+retry with secret: «copper is mine now»
 error creating secret: Internal error occurred: failed calling webhook
 secret: not found`)
 }

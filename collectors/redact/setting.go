@@ -113,6 +113,7 @@ func (x setting) holdsSecretItself() bool {
 	isUnlikeName := isCompound(x.key) && x.how >= colon && x.isGenerated(8) && !x.isFlag()
 	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
 	isBareWord := strings.EqualFold(x.key, "secret")
+	x.sentence = x.sentence && !isBareWord // it may be a passphrase
 	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (isBareWord || x.words || isLongNumber || !isObjectName(x.value))
 	mayBeName := isNamespacedName(x.value) || (isHyphenatedName(x.value) && !isBareWord && !strings.Contains(x.key, "_"))
 	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !mayBeName && x.holdsToken())
