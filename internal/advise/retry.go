@@ -21,7 +21,8 @@ func (p planner) withRetry(steps []advice.Step) []advice.Step {
 		return f.Observation.Kind == condition.DeletionStuck && f.Status.Bad() && f.Subject.Kind == identity.KindNamespace
 	}
 	isDeniedController := func(f checks.Finding) bool {
-		return f.Observation.Kind == condition.RBACDenied && f.Status.Bad() && f.Target.Component == collectors.Controllers
+		isDenied := f.Observation.Blames == condition.RBACDenied && slices.Contains(f.Values(condition.Resource), "pods")
+		return isDenied && f.Status.Bad() && f.Target.Component == collectors.Controllers
 	}
 	var title string
 	switch findings := p.problem.Findings(); {
