@@ -62,12 +62,14 @@ func named(s string, from, to int) span {
 	if !quoted && (how == colon || how == assigned) && mayHaveSpaces(c, v, isFirst) {
 		masked = phraseEnd(s, end, isFirst)
 	}
-	whole := endBeforeFailure(s, end, masked)
-	isError := how == colon && !quoted && (continuesError(s, key, start, end, whole) || whole > end && namesObject(s, from, to))
-	if isNotValue(strings.TrimRight(v, ".:")) && (whole == end || isError) {
+	isError := how == colon && !quoted && (isErrorText(s, start, masked) || (masked > end && isQuotedObject(s, from, to)))
+	if isNotValue(strings.TrimRight(v, ".:")) && (masked == end || isError) {
 		return span{}
 	}
 	if how == argument && (v[0] == '-' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
+		return span{}
+	}
+	if how == colon && name[0] == '-' && at == to+1 && (v == "env" || v == "file") { // keytool's -storepass:env NAME
 		return span{}
 	}
 	after := end
@@ -77,11 +79,11 @@ func named(s string, from, to int) span {
 	x := setting{key: name, value: v, how: how, quoted: quoted, last: endsLine(s, after)}
 	mayBeOneName := how == colon && at == to+1 && !quoted && isObjectName(name) && isObjectName(v)
 	isQuotedName := mayBeOneName && from > 0 && quoteLength(s, from-1) > 0 && quoteLength(s, end) > 0 // the role "token:reader"
-	isAddress := mayBeOneName && whole == end && x.keyMayBeObject() && isPortOrVersion(v)             // vault-token:8200
+	standsAlone := masked == end || isNotValue(wordAt(s, skip(s, end, isBlank)))
+	isAddress := mayBeOneName && standsAlone && x.keyMayBeObject() && isPortOrVersion(v) // vault-token:8200
 	x.alone = x.last && startsLine(s, key) && !isQuotedName
-	x.words, x.fillsLine = whole > end, startsLine(s, key) && endsLine(s, whole)
+	x.words = masked > end
 	x.prefixed = byteAt(s, from-1) == '/'
-	x.sentence = x.words && isSentence(s, start, whole)
 	x.isError = isError || ((isQuotedName || isAddress) && c != password)
 	x.spaced = how == assigned && isBlank(s[to]) && byteAt(s, skip(s, to, isBlank)) == '='
 	x.column = how == prose && at > to+1 && s[to] != '=' && !strings.HasSuffix(s[:at], " is ")

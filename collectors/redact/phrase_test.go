@@ -54,6 +54,23 @@ the password is «Lantern77» for ops
 spec.password: Invalid value: "«sesame»": must have 8 characters`)
 }
 
+func TestAPassphraseThatStartsLikeAnErrorIsMasked(t *testing.T) {
+	checkQuotes(t, `password: «invalid pelican garden»
+failed to read password: «not all who wander»
+password: «the moon was rejected»
+password: «denied!»
+password: «invalid 1234»
+password: «404 Pelican Garden»
+password: «set SAIL_TODAY»
+password: «open server»
+bind with password: «secret»: code 49
+bad value for db-password: «winter is coming»
+secret db-password: «lantern is lit»
+cannot parse token: «winter is coming», line 3
+bad api_key: «unknown harbour light»
+hook secret: «no pelican today»`)
+}
+
 func TestErrorsAfterASecretsNameAreKept(t *testing.T) {
 	checkQuotes(t, `failed to get password: secret "foo" not found
 password: secrets "db" is forbidden: User "a" cannot get resource "secrets"
@@ -76,6 +93,12 @@ db password: exit status 1
 db password: open /run/secrets/db: no such file or directory
 db password: dial tcp 10.0.0.1:8200: i/o timeout
 token: signature is invalid
+failed to fetch token: serviceaccounts "default" not found
+failed to fetch anonymous token: unexpected status: 401 Unauthorized
+failed to fetch oauth token: unexpected status from GET request to https://auth.example.com/token: 403 Forbidden
+failed to fetch token: Post "https://10.0.0.1:6443/api": net/http: TLS handshake timeout
+failed to get token: 503 Service Unavailable
+failed to get token: the server has asked for the client to provide credentials
 user ops needs a password: set ETCDCTL_PASSWORD
 tests: pass=3 fail=0`)
 }

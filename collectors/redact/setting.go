@@ -16,8 +16,6 @@ type setting struct {
 	spaced     bool // key = value, as in INI, TOML and HCL
 	column     bool // several blanks separate the two
 	words      bool // more words of the value follow
-	fillsLine  bool // the key and all those words do
-	sentence   bool // those words read as a sentence
 	prefixed   bool // a slash precedes the key, as in the extended resource example.com/token
 	isError    bool // what follows the colon reads as an error, or as the rest of a name
 }
@@ -26,11 +24,6 @@ func (x setting) isFlag() bool { return x.key[0] == '-' }
 
 // keyMayBeObject reports whether the key could instead name an object in a message or a table, as db-password can.
 func (x setting) keyMayBeObject() bool { return isHyphenatedName(x.key) }
-
-// isMessageAboutObject tells "db-password: vault is sealed" from "db-password: open sesame".
-func (x setting) isMessageAboutObject() bool {
-	return x.keyMayBeObject() && !x.fillsLine && (x.sentence || (x.words && x.isFlag()))
-}
 
 // keyIsIdentifier reports whether the key is neither an English word nor the name of an object.
 func (x setting) keyIsIdentifier() bool { return isCompound(x.key) && !x.keyMayBeObject() }
@@ -72,7 +65,7 @@ func (x setting) holdsPassword() bool {
 		if strings.EqualFold(x.key, "pass") { // also the result of a test
 			return isField && len(x.value) >= 4
 		}
-		isValue := !x.isError && !x.isMessageAboutObject() && (!isPunctuation(x.value) || x.alone)
+		isValue := !x.isError && (!isPunctuation(x.value) || x.alone)
 		return isValue || x.isGenerated(6)
 	}
 	isTestResult := strings.EqualFold(x.key, "pass") && isCount(x.value)
@@ -93,7 +86,7 @@ func (x setting) holdsToken() bool {
 			(strings.EqualFold(x.key, "token") && !x.column && x.isGenerated(16) && !isObjectName(v) && all(v, isBase64URL))
 	case colon:
 		isField := (x.alone && !isLocation(v)) || (x.quoted && (x.keyIsIdentifier() || all(x.key, isVariable)))
-		isPlainText := !x.isError && !isLocation(v) && (x.fillsLine || !x.sentence) && !isNamespacedName(v)
+		isPlainText := !x.isError && !isLocation(v) && !isNamespacedName(v)
 		return (isField && isValue) || (isPlainText && (isValue || x.words)) || (x.isGenerated(8) && (len(v) >= 16 || x.keyIsIdentifier() || !strings.ContainsAny(v, "-./")))
 	}
 	return isValue || x.words || x.isFlag()
@@ -113,7 +106,6 @@ func (x setting) holdsSecretItself() bool {
 	isUnlikeName := isCompound(x.key) && x.how >= colon && x.isGenerated(8) && !x.isFlag()
 	isLongNumber := len(x.value) >= 4 && all(x.value, isDigit)
 	isBareWord := strings.EqualFold(x.key, "secret")
-	x.sentence = x.sentence && !isBareWord // it may be a passphrase
 	isNoName := x.how >= colon && !x.isFlag() && !x.prefixed && (isBareWord || x.words || isLongNumber || !isObjectName(x.value))
 	mayBeName := isNamespacedName(x.value) || (isHyphenatedName(x.value) && !isBareWord && !strings.Contains(x.key, "_"))
 	return x.cannotNameSecret() || ((isForeign || isUnlikeName || isNoName) && !mayBeName && x.holdsToken())
