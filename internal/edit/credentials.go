@@ -1,11 +1,18 @@
 package edit
 
+import "slices"
+
 // Credentials is the kind of an edit of a kubeadm node's certificates, keys and kubeconfigs. It has no Name.
 const Credentials Kind = "credentials"
 
 // Renew issues kubeadm's certificates and kubeconfigs again, with the names that they have. It is the only change of
 // its edit.
 const Renew Op = "renew"
+
+// IsRenewal reports whether the edit is a [Renew].
+func (f *File) IsRenewal() bool {
+	return f.Kind == Credentials && slices.ContainsFunc(f.Changes, func(c Change) bool { return c.Op == Renew })
+}
 
 // The subcommands of ktriage fix that make a [KubeletRenewal] and an [AdminRenewal].
 const (

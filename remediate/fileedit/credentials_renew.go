@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -41,16 +43,37 @@ func (c *credentialsEdit) planRenewal(ctx context.Context, f *edit.File) error {
 	return c.planRequests(ctx, plan.Edit())
 }
 
+// IsRescue implements txn.Rescue.
+func (e *Edit) IsRescue() bool {
+	c, isCredentials := e.kind.(*credentialsEdit)
+	if !isCredentials || !c.isRenewal || len(c.restarted) == 0 || !e.WasDown() {
+		return false
+	}
+	return slices.ContainsFunc(e.Entry.Items, func(it journal.Item) bool {
+		end, isCertificate := endOfValidity(it.Name, it.Before)
+		return isCertificate && end.Before(time.Now())
+	})
+}
+
+// endOfValidity returns when the certificate in a file expires. The operator's own kubeconfig counts as having none.
+func endOfValidity(file string, content []byte) (end time.Time, isCertificate bool) {
+	f := pki.Inspect(file, content)
+	chain, _ := certificates.Read([]byte(f.Certs + f.Client))
+	if len(chain) == 0 || strings.HasSuffix(file, homeKubeconfig) {
+		return time.Time{}, false
+	}
+	return chain[0].NotAfter, true
+}
+
 // summarizeRenewal takes the place of two diffs for each certificate.
 func (c *credentialsEdit) summarizeRenewal() string {
 	var names []string
 	var end time.Time
 	for _, it := range c.Entry.Items {
-		f := pki.Inspect(it.Name, c.after[it.Name])
-		if chain, _ := certificates.Read([]byte(f.Certs + f.Client)); len(chain) > 0 && !strings.HasSuffix(it.Name, homeKubeconfig) {
+		if own, isCertificate := endOfValidity(it.Name, c.after[it.Name]); isCertificate {
 			names = append(names, strings.TrimPrefix(strings.TrimPrefix(it.Name, unfinished.ConfigDir+"/"), "pki/"))
-			if end.IsZero() || chain[0].NotAfter.Before(end) {
-				end = chain[0].NotAfter
+			if end.IsZero() || own.Before(end) {
+				end = own
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -126,6 +127,42 @@ func TestRenewalGuards(t *testing.T) {
 			fault(r)
 			r.fails(r.apply(renewal), want)
 			r.hasEntries(0)
+		})
+	}
+}
+
+func TestAnInterruptionBringsNoExpiredCertificateBackIntoAnOutage(t *testing.T) {
+	const file = pkitest.Dir + "apiserver-etcd-client.crt"
+	for name, test := range map[string]struct {
+		validFor       time.Duration
+		isDown, isKept bool
+	}{
+		"expired and down":    {-time.Hour, true, true},
+		"expired and working": {-time.Hour, false, false},
+		"valid and down":      {time.Hour, true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newPKIRig(t, false)
+			old := r.Etcd.Issue(pkitest.Leaf{
+				Name: "kube-apiserver-etcd-client", From: time.Now().AddDate(-1, 0, 0), Through: time.Now().Add(test.validFor),
+			})
+			r.must(r.Write(file, old.Cert))
+			r.must(r.Write(pki.KeyOf(file), old.Key))
+			if test.isDown {
+				r.Container("kube-apiserver") // starts it
+				r.Crash("kube-apiserver")
+			}
+			r.at["applied"] = func() error { return io.ErrClosedPipe }
+			err := r.apply(renewal)
+			if test.isKept {
+				r.must(err)
+			} else {
+				r.fails(err, "interrupted")
+			}
+			if isKept := r.content(file) != old.Cert; isKept != test.isKept {
+				t.Errorf("the new certificate is kept: got %t, want %t", isKept, test.isKept)
+			}
 		})
 	}
 }

@@ -79,6 +79,18 @@ func whyFinal(t Target) string {
 	return ""
 }
 
+// A Rescue is a Target whose previous content may be beyond use, as expired certificates are.
+type Rescue interface {
+	// IsRescue reports whether it is, and whether all that the edit restarts was down at the latest preview.
+	// Such an edit is kept even if its verification fails, because a restore could only continue the outage.
+	IsRescue() bool
+}
+
+func isRescue(t Target) bool {
+	rescue, ok := t.(Rescue)
+	return ok && rescue.IsRescue()
+}
+
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
 type Exerciser interface {
 	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
@@ -208,11 +220,14 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 	}
 	if err == nil {
 		interruption := "Ctrl-C restores, unless a restore is unsafe by then"
-		if whyFinal(t) != "" {
+		if whyFinal(t) != "" || isRescue(t) {
 			interruption = "Ctrl-C only ends the verification"
 		}
 		r.stage(e, "verifying", fmt.Sprintf("for up to %s; %s", r.timeout(), interruption))
 		err = r.verify(ctx, t, Forward)
+		if err != nil && isRescue(t) && !errors.Is(err, ErrChanged) && !errors.As(err, new(*NotVerified)) {
+			err = &NotVerified{Reasons: []string{err.Error()}}
+		}
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)
 	var lost string
@@ -352,7 +367,8 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			text += clean(line) + "\n"
 		}
 	}
-	if err := r.show(Shown{Diff: p.Diff, Text: text, TestObjects: p.TestObjects, Binding: p.Binding}); err != nil || r.DryRun {
+	shown := Shown{Diff: p.Diff, Text: text, TestObjects: p.TestObjects, Binding: p.Binding, IsRescue: d == Forward && isRescue(t)}
+	if err := r.show(shown); err != nil || r.DryRun {
 		return nil, err
 	}
 	if err := r.confirm(ctx, d); err != nil {

@@ -38,8 +38,8 @@ func (s Step) repeatable() bool {
 
 func (s Step) sameElsewhere(o Step) bool {
 	same := s.Line.Text == o.Line.Text
-	if s.nodeEdit() != nil && o.nodeEdit() != nil {
-		same = slices.Equal(s.nodeEdit().Args(), o.nodeEdit().Args())
+	if s.NodeEdit() != nil && o.NodeEdit() != nil {
+		same = slices.Equal(s.NodeEdit().Args(), o.NodeEdit().Args())
 	}
 	return same && o.repeatable() && s.What == o.What && slices.Equal(s.Needs, o.Needs)
 }
@@ -49,8 +49,8 @@ func (s Step) editsFile() bool {
 	return ok
 }
 
-// nodeEdit returns the edit that the step's command makes on a node, or nil.
-func (s Step) nodeEdit() *edit.File {
+// NodeEdit returns the edit that the step's command makes on a node, or nil.
+func (s Step) NodeEdit() *edit.File {
 	file, _ := s.Action.(*edit.File)
 	return cmp.Or(file, s.Equivalent)
 }
@@ -58,10 +58,10 @@ func (s Step) nodeEdit() *edit.File {
 // reach gives the edit of a file --ssh, unless ktriage ran on its only node.
 func (s *Step) reach(at command.Place) {
 	nodes := s.Place.Nodes
-	if s.nodeEdit() == nil || len(nodes) == 0 {
+	if s.NodeEdit() == nil || len(nodes) == 0 {
 		return
 	}
-	if edit.IsRevertCommand(s.nodeEdit().Args()) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
+	if edit.IsRevertCommand(s.NodeEdit().Args()) { // it repeats the diagnosis, so it needs the same cluster and the same replicas
 		visited := slices.DeleteFunc(slices.Clone(edit.RevertOf(s.Action).Replicas), func(n string) bool { return at.Logins[n] == "" })
 		nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes, visited))))
 	} else {
@@ -75,7 +75,7 @@ func (s *Step) reach(at command.Place) {
 		hosts[i] = cmp.Or(at.Logins[n], n)
 	}
 	at.Flags = func(command.Call) []string { return command.Route{Hosts: hosts}.Flags() }
-	line, _ := at.Call(s.nodeEdit())
+	line, _ := at.Call(s.NodeEdit())
 	s.Line.Text = line.Text
 	s.Line.Fixes = line.Fixes
 	s.Place.SSH = true

@@ -28,7 +28,7 @@ type Parts struct {
 // Parts returns the clauses of the step.
 func (s Step) Parts() Parts {
 	return Parts{
-		Action: s.What, Where: s.Place.describe(s.Role == checks.Repair),
+		Action: s.What, Where: s.where(),
 		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
 		Confined: s.Cost.Confined, NamesRestart: s.Cost.NamesRestart,
 	}

@@ -150,7 +150,7 @@ func (s Step) Title() string {
 	add(&before, "", s.Purpose)
 	add(&before, "if ", s.clauses(false, " and "))
 	add(&before, "unless ", s.clauses(true, " or "))
-	add(&before, "on ", s.Place.describe(s.Role == checks.Repair))
+	add(&before, "on ", s.where())
 	parts := []string{strings.Join(append(before, s.What), ", ")}
 	if s.Then {
 		parts[0] = "then " + parts[0]
@@ -187,8 +187,9 @@ var unnamed = map[effect.Place]string{
 	effect.EachControlPlaneNode: "each control-plane node", effect.EachEtcdNode: "each etcd node",
 }
 
-// describe returns the place as it follows "on", or "".
-func (p Place) describe(changes bool) string {
+// where returns the step's place as it follows "on", or "".
+func (s Step) where() string {
+	p := s.Place
 	text, several := unnamed[p.Kind], p.Kind == effect.EachControlPlaneNode || p.Kind == effect.EachEtcdNode
 	if n := len(p.Nodes); n > 0 {
 		text, several = p.Nodes[n-1], n > 1
@@ -196,8 +197,11 @@ func (p Place) describe(changes bool) string {
 			text = strings.Join(p.Nodes[:n-1], ", ") + " and " + text
 		}
 	}
-	if several && changes {
-		text += ", one at a time"
+	if !several || s.Role != checks.Repair {
+		return text
 	}
-	return text
+	if file := s.NodeEdit(); file != nil && file.IsRenewal() {
+		return text + ", one at a time unless all are down"
+	}
+	return text + ", one at a time"
 }

@@ -1,0 +1,194 @@
+package remoteedit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
+)
+
+// A rollout is a command on its hosts.
+type rollout struct {
+	Command
+	console  console.Console
+	hosts    []string
+	readOnly bool
+	// sessions run the command, and dryRuns only preview it. Each has one for every host.
+	sessions, dryRuns []session
+
+	done, skipped, unverified []string
+	hasWorkingNode            bool
+	seen                      outputs
+}
+
+// Run runs a command on each host in turn, and stops at the first that fails. [Command.MayRunTogether] is the exception.
+// After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
+func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
+	self, _ := os.Executable() // a node that needs it reports the error
+	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
+	client.Logins = sshnode.NewGate()
+	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run")}
+	r := &rollout{
+		Command: command, console: c, hosts: hosts, readOnly: readOnly,
+		sessions: command.sessions(ctx, client, hosts), dryRuns: dryRun.sessions(ctx, client, hosts),
+	}
+	return r.run(ctx, policy)
+}
+
+func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
+	r.seen = outputs{}
+	if r.readOnly && r.Brief { // a plan shows nothing before it has all previews
+		r.sessions = runAtOnce(r.sessions)
+	}
+	err = errNotAllDown
+	if r.MayRunTogether && !r.readOnly && len(r.hosts) > 1 {
+		err = r.runTogether(ctx)
+	}
+	if errors.Is(err, errNotAllDown) {
+		err = r.runInTurn(ctx, policy)
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(r.done) == 0:
+		return fmt.Errorf("%w on %s", ErrNothingToDo, strings.Join(r.hosts, ", "))
+	}
+	if !r.hasWorkingNode && r.OnOutage != nil {
+		r.OnOutage()
+	}
+	if len(r.hosts) > 1 && !r.readOnly && (!r.Brief || len(r.skipped) > 0) {
+		fmt.Fprintf(r.console.Stdout, "done: %s%s%s\n", strings.Join(r.done, ", "), list("not verified", r.unverified), list("skipped", r.skipped))
+	}
+	return nil
+}
+
+func (r *rollout) runInTurn(ctx context.Context, policy Policy) error {
+	for i, host := range r.hosts {
+		if err := r.admit(ctx); err != nil && len(r.done) > 0 && !r.readOnly {
+			return txn.Failed(fmt.Errorf("%w%s%s", err, list("done", r.done), list("not tried", r.hosts[i:])))
+		} else if err != nil {
+			return err
+		}
+		if !r.Brief {
+			fmt.Fprintln(r.console.Stdout, HostHeading+host)
+		}
+		v := &visit{relay: relay{console: r.console, operator: r.Operator, host: host}}
+		if r.Brief && len(r.hosts) > 1 {
+			v.console.Stdout = &v.printed
+		}
+		v.connect(ctx, r.sessions[i])
+		rest := r.hosts[i+1:]
+		if err := r.record(v); err != nil {
+			return r.stop(err, v.mayHaveChanged(), rest)
+		}
+		if v.isVerified || r.readOnly || len(rest) == 0 {
+			continue
+		}
+		if (v.wasDown && r.isDownOn(ctx, i+1)) || policy.allows(ctx, r.Operator, host, rest[0]) {
+			continue
+		}
+		err := usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
+			"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(rest, ","))
+		return r.stop(err, v.mayHaveChanged(), rest)
+	}
+	return nil
+}
+
+// isDownOn makes a silent dry run, to find out whether what the command edits is broken on a host.
+func (r *rollout) isDownOn(ctx context.Context, i int) bool {
+	silent := console.Console{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard}
+	said := relay{console: silent, operator: txn.Terminal{Console: &silent}, host: r.hosts[i]}
+	exit, gap := r.dryRuns[i](func(stdin io.WriteCloser, stdout io.Reader) error { return said.run(ctx, stdin, stdout) })
+	return gap == nil && exit.Code == 0 && said.wasDown
+}
+
+// A visit is how the command has ended on one host.
+type visit struct {
+	relay
+	// printed has the output of a plan's step on several hosts.
+	printed    strings.Builder
+	hasStarted bool
+	exit       sshnode.Exit
+	gap        *collectors.Gap
+}
+
+func (v *visit) connect(ctx context.Context, start session) {
+	v.exit, v.gap = start(func(stdin io.WriteCloser, stdout io.Reader) error {
+		v.hasStarted = true
+		return v.run(ctx, stdin, stdout)
+	})
+}
+
+func (v *visit) isUnknown() bool {
+	return v.gap != nil && v.hasStarted && v.gap.Reason != collectors.Forbidden
+}
+
+func (v *visit) wasRefused() bool { return v.exit.Code == exitRefused || v.exit.Code == exitUsage }
+
+func (v *visit) mayHaveChanged() bool {
+	return v.isUnknown() || (v.gap == nil && v.exit.Code != ExitNothing && !v.wasRefused())
+}
+
+// record prints what a host has said, and adds the host to the rollout's lists. It returns an error if the host has failed.
+func (r *rollout) record(v *visit) error {
+	host := v.host
+	if v.printed.Len() > 0 {
+		fmt.Fprint(r.console.Stdout, r.seen.label(host, v.printed.String()))
+	}
+	switch {
+	case v.isUnknown():
+		return usererr.Hint(fmt.Errorf("the outcome on %s is not known: %w", host, v.gap),
+			cmp.Or(r.Hint, "a node that loses the connection restores by itself; check with ktriage fix undo --list --ssh="+host))
+	case v.gap != nil:
+		return usererr.Hint(fmt.Errorf("%s: %w", host, v.gap), v.gap.Remedy)
+	case v.wasRefused():
+		return fmt.Errorf("nothing was changed on %s", host)
+	case v.exit.Code == ExitNothing:
+		r.console.Passing("%s: skipped", host)
+		r.skipped = append(r.skipped, host)
+	case v.exit.Code == 0:
+		r.done = append(r.done, host)
+	default:
+		return usererr.Hint(fmt.Errorf("failed on %s (exit code %d)%s", host, v.exit.Code, strings.TrimRight("\n"+v.exit.Stderr, "\n")),
+			cmp.Or(r.Hint, "ktriage fix undo --list --ssh="+host+" shows the state of its edits"))
+	}
+	r.hasWorkingNode = r.hasWorkingNode || !v.wasDown
+	if v.isVerified || r.readOnly {
+		return nil
+	}
+	r.unverified = append(r.unverified, host)
+	if r.OnUnverified != nil {
+		r.OnUnverified()
+	}
+	return nil
+}
+
+// stop adds to an error how far the rollout has got. mayHaveChanged is about the hosts that the error names.
+func (r *rollout) stop(err error, mayHaveChanged bool, notTried []string) error {
+	if r.readOnly {
+		r.done, mayHaveChanged = nil, false
+	}
+	err = fmt.Errorf("%w%s%s%s", err, list("done", r.done), list("skipped", r.skipped), list("not tried", notTried))
+	if mayHaveChanged || len(r.done) > 0 {
+		return txn.Failed(err)
+	}
+	return err
+}
+
+func list(label string, hosts []string) string {
+	if len(hosts) == 0 {
+		return ""
+	}
+	return "; " + label + ": " + strings.Join(hosts, ", ")
+}
