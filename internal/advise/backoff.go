@@ -1,7 +1,6 @@
 package advise
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -17,9 +16,12 @@ import (
 // withBackOffEnd completes each repair of a problem that has made a component exit. For example, the controller manager
 // loses its Lease while etcd's disk is slow. The step needs no more access than the diagnosis has had.
 func (p planner) withBackOffEnd(steps []advice.Step) []advice.Step {
+	if !slices.ContainsFunc(p.problem.Findings()[1:], showsExit) {
+		return steps
+	}
 	nodes := p.reachedControlPlane()
 	here := p.subject
-	if !slices.ContainsFunc(p.problem.Findings()[1:], showsExit) || len(nodes) == 0 || (!here.Merged && here.Connection.HasHostRoot()) {
+	if len(nodes) == 0 || (!here.Merged && here.Connection.HasHostRoot()) {
 		return steps
 	}
 	here.At.Away = here.Merged
@@ -60,7 +62,6 @@ func isLeftToOperator(s advice.Step) bool {
 
 // endsBackOff reports whether a step starts the exited components of its nodes by itself, as an edit of their files does.
 func endsBackOff(s advice.Step) bool {
-	file, _ := s.Action.(*edit.File)
-	file = cmp.Or(file, s.Equivalent)
+	file := s.NodeEdit()
 	return file != nil && file.Kind != edit.Unit
 }

@@ -67,14 +67,12 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 // needsState reports whether a measured symptom must end. In an outage, a workload may also fail for reasons of its own.
 func (x Proof) needsState(s report.Symptom) bool {
 	switch s.Condition {
-	case condition.DeletionStuck, condition.FinalizerStuck:
-		return true
 	case condition.WorkloadUnavailable:
 		return !x.IsOutage
 	case condition.PodsUnschedulable: // the victims show that
 		return false
 	}
-	return trait.Has(s.Condition, trait.Instant)
+	return isOfDeletion(s.Condition) || trait.Has(s.Condition, trait.Instant)
 }
 
 // addLastResort tests the remaining symptoms: those that were measured, or else the logs.
@@ -88,8 +86,8 @@ func (x *Proof) addLastResort(symptoms []Finding) {
 	x.ReadsLogs = true
 }
 
-func (f Finding) isOfDeletion() bool {
-	return f.Condition == condition.DeletionStuck || f.Condition == condition.FinalizerStuck
+func isOfDeletion(kind condition.Kind) bool {
+	return kind == condition.DeletionStuck || kind == condition.FinalizerStuck
 }
 
 func (x Proof) isTested(f Finding) bool { return !f.Logged || x.ReadsLogs }
@@ -133,7 +131,7 @@ func (x Proof) testFindings(seen Observation) (all []Test) {
 		if i < len(x.Causes) {
 			t.Kind = OfCause
 		}
-		if t.State == Passes && f.isOfDeletion() && !x.IsOutage { // that is what the operator has waited for
+		if t.State == Passes && isOfDeletion(f.Condition) && !x.IsOutage { // that is what the operator has waited for
 			t.Kind = OfVictims
 		}
 		all = append(all, t)
@@ -166,7 +164,7 @@ func (f Finding) test(seen Observation) Test {
 		return Test{State: Passes, Text: "the error has not been logged again for " + checks.Span(seen.sinceRepair().Round(time.Second))}
 	case recheck.Fate == report.FatePassed:
 		return Test{State: Passes, Text: f.Subject + ": " + rep.Find(f.Check, f.Target).Summary}
-	case f.isOfDeletion():
+	case isOfDeletion(f.Condition):
 		return Test{State: Passes, Text: f.Subject + " is deleted", isWork: true}
 	}
 	return Test{State: Passes}

@@ -118,10 +118,13 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 }
 
 func (x Proof) testFunction(f function.Function, seen Observation) Test {
+	if f == function.StartPods {
+		if cutOff := x.cutOffNodes(seen.Report); cutOff != "" { // a test pod avoids a node that is NotReady
+			return Test{State: Fails, Text: cutOff}
+		}
+	}
 	observed := x.observe(f, seen.Report)
-	switch cutOff := x.cutOffNodes(seen.Report); {
-	case f == function.StartPods && cutOff != "": // a test pod avoids a node that is NotReady
-		return Test{State: Fails, Text: cutOff}
+	switch {
 	case stages[f] == nil, failsNow(f, seen.Report): // a canary tries only a part of it, and only once
 		return observed
 	case len(seen.Canaries) > 0:
