@@ -228,6 +228,9 @@ func (p *play) holdCluster(ctx context.Context) error {
 	}
 	err := p.observe(ctx)
 	p.lasted = p.final.Works()
+	if err == nil && !p.lasted {
+		p.outcome.noteRelapse()
+	}
 	return err
 }
 

@@ -2,6 +2,7 @@ package trial
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -20,7 +21,7 @@ type Timing struct {
 	Worked float64 `json:"workedSeconds,omitempty"`
 	// Said is the result, such as "NOT FIXED".
 	Said string `json:"said"`
-	// Agrees says that the result was FIXED if, and only if, the probes passed right after it.
+	// Agrees says that the result was FIXED if, and only if, the probes passed right after it and at the end of the hold.
 	Agrees bool `json:"agrees"`
 }
 
@@ -107,6 +108,19 @@ func firstPass(ctx context.Context, works func(context.Context) bool, stop <-cha
 		}
 	}
 	return time.Now()
+}
+
+// noteRelapse judges the latest plan again, because the cluster has stopped working during the hold.
+func (o *Outcome) noteRelapse() {
+	var latest *Timing
+	for _, round := range o.Rounds {
+		for _, p := range round.Pasted {
+			latest = cmp.Or(p.Timing, latest)
+		}
+	}
+	if latest != nil {
+		latest.Agrees = latest.Said != "FIXED"
+	}
 }
 
 func between(from, to time.Time) float64 { return math.Round(to.Sub(from).Seconds()*10) / 10 }

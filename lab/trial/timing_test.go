@@ -22,3 +22,14 @@ func TestAPlansResultIsComparedWithTheProbes(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyFIXEDDisagreesWithARelapse(t *testing.T) {
+	for said, want := range map[string]bool{"FIXED": false, "IMPROVED": true} {
+		earlier, latest := &Timing{Said: "FIXED", Agrees: true}, &Timing{Said: said, Agrees: !want}
+		o := Outcome{Rounds: []Round{{Pasted: []Pasted{{Timing: earlier}}}, {Pasted: []Pasted{{Timing: latest}, {}}}, {}}}
+		o.noteRelapse()
+		if latest.Agrees != want || !earlier.Agrees {
+			t.Errorf("%s: the latest plan agrees: %t, want %t; the earlier one agrees: %t", said, latest.Agrees, want, earlier.Agrees)
+		}
+	}
+}

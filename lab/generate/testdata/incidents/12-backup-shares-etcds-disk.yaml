@@ -14,7 +14,7 @@ run:
       [ ! -e $device/partition ] || device=$device/..
       mkdir -p $group /var/backups
       pgrep -x etcd >$group/cgroup.procs
-      echo "$(cat $device/dev) $((4 << 20))" >$group/blkio.throttle.write_bps_device
+      echo "$(cat $device/dev) $((2 << 20))" >$group/blkio.throttle.write_bps_device
       systemd-run --unit=nightly-backup sh -c \
         "echo 0 >$group/cgroup.procs; while :; do dd if=/dev/zero of=/var/backups/dump bs=4M count=25 oflag=direct; done"
 works:

@@ -15,7 +15,7 @@ run:
       kubectl -n reports create serviceaccount inventory
       kubectl create clusterrolebinding inventory --clusterrole=view --serviceaccount=reports:inventory
       echo "Authorization: Bearer $(kubectl -n reports create token inventory --duration=2h)" >/root/inventory.header
-      systemd-run --unit=inventory -p StandardOutput=null curl --silent --parallel --parallel-max 60 --user-agent inventory/2.0 \
+      systemd-run --unit=inventory -p StandardOutput=null curl --silent --parallel --parallel-max 250 --user-agent inventory/2.0 \
         --cacert /etc/kubernetes/pki/ca.crt --header @/root/inventory.header 'https://10.88.0.11:6443/api/v1/configmaps?timeoutSeconds=[60-9000000]'
       sleep 20
 works:
