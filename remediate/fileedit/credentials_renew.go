@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/unfinished"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // planRenewal reads the node's certificates, and plans to issue them again. It needs no diagnosis.
@@ -49,10 +50,18 @@ func (e *Edit) IsRescue() bool {
 	if !isCredentials || !c.isRenewal || len(c.restarted) == 0 || !e.WasDown() {
 		return false
 	}
+	all := pki.Credentials(e.node.found)
 	return slices.ContainsFunc(e.Entry.Items, func(it journal.Item) bool {
+		isInUse := slices.ContainsFunc(all, func(leaf pki.Credential) bool { return leaf.Path == it.Name && leaf.Reader != "" })
 		end, isCertificate := endOfValidity(it.Name, it.Before)
-		return isCertificate && end.Before(time.Now())
+		return isInUse && isCertificate && end.Before(time.Now())
 	})
+}
+
+// HasBrokenNothing implements txn.Rescue. What the edit restarts did no work before it.
+func (e *Edit) HasBrokenNothing(ctx context.Context) bool {
+	worked := without(e.before.healthy(), e.kind.restarts(e.before))
+	return len(without(worked, e.observe(ctx, txn.Forward).healthy())) == 0
 }
 
 // endOfValidity returns when the certificate in a file expires. The operator's own kubeconfig counts as having none.

@@ -134,16 +134,18 @@ func TestRenewalGuards(t *testing.T) {
 func TestAnInterruptionBringsNoExpiredCertificateBackIntoAnOutage(t *testing.T) {
 	const file = pkitest.Dir + "apiserver-etcd-client.crt"
 	for name, test := range map[string]struct {
-		validFor       time.Duration
-		isDown, isKept bool
+		validFor                  time.Duration
+		isDown, stopsEtcd, isKept bool
 	}{
-		"expired and down":    {-time.Hour, true, true},
-		"expired and working": {-time.Hour, false, false},
-		"valid and down":      {time.Hour, true, false},
+		"expired and down":    {validFor: -time.Hour, isDown: true, isKept: true},
+		"expired and working": {validFor: -time.Hour},
+		"valid and down":      {validFor: time.Hour, isDown: true},
+		"etcd has stopped":    {validFor: -time.Hour, isDown: true, stopsEtcd: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newPKIRig(t, false)
+			r.runner.Timeout = 3 * time.Second // the stopped etcd never returns
 			old := r.Etcd.Issue(pkitest.Leaf{
 				Name: "kube-apiserver-etcd-client", From: time.Now().AddDate(-1, 0, 0), Through: time.Now().Add(test.validFor),
 			})
@@ -153,7 +155,12 @@ func TestAnInterruptionBringsNoExpiredCertificateBackIntoAnOutage(t *testing.T) 
 				r.Container("kube-apiserver") // starts it
 				r.Crash("kube-apiserver")
 			}
-			r.at["applied"] = func() error { return io.ErrClosedPipe }
+			r.at["applied"] = func() error {
+				if test.stopsEtcd {
+					r.Crash("etcd")
+				}
+				return io.ErrClosedPipe
+			}
 			err := r.apply(renewal)
 			if test.isKept {
 				r.must(err)

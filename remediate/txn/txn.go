@@ -82,13 +82,27 @@ func whyFinal(t Target) string {
 // A Rescue is a Target whose previous content may be beyond use, as expired certificates are.
 type Rescue interface {
 	// IsRescue reports whether it is, and whether all that the edit restarts was down at the latest preview.
-	// Such an edit is kept even if its verification fails, because a restore could only continue the outage.
 	IsRescue() bool
+	// HasBrokenNothing reports whether all that worked before the write still works.
+	HasBrokenNothing(context.Context) bool
 }
 
 func isRescue(t Target) bool {
 	rescue, ok := t.(Rescue)
 	return ok && rescue.IsRescue()
+}
+
+// keepRescue turns the failed verification of a rescue into [NotVerified], because a restore could only continue the outage.
+func keepRescue(ctx context.Context, t Target, err error) error {
+	if err == nil || !isRescue(t) || errors.Is(err, ErrChanged) || errors.As(err, new(*NotVerified)) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
+	defer cancel()
+	if !t.(Rescue).HasBrokenNothing(ctx) {
+		return err
+	}
+	return &NotVerified{Reasons: []string{err.Error()}}
 }
 
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
@@ -224,10 +238,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 			interruption = "Ctrl-C only ends the verification"
 		}
 		r.stage(e, "verifying", fmt.Sprintf("for up to %s; %s", r.timeout(), interruption))
-		err = r.verify(ctx, t, Forward)
-		if err != nil && isRescue(t) && !errors.Is(err, ErrChanged) && !errors.As(err, new(*NotVerified)) {
-			err = &NotVerified{Reasons: []string{err.Error()}}
-		}
+		err = keepRescue(ctx, t, r.verify(ctx, t, Forward))
 	}
 	unverified, _ := errors.AsType[*NotVerified](err)
 	var lost string
@@ -388,6 +399,9 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 		if _, err := t.Preview(ctx, d); err != nil {
 			return nil, err
 		}
+	}
+	if shown.IsRescue && !isRescue(t) { // other nodes may be restarting at this moment
+		return nil, errors.New("a component has recovered since the preview, so nothing was changed")
 	}
 	return r.Journal.Lock(e.ID)
 }
