@@ -14,6 +14,11 @@ var (
 	commandLabels = strings.Fields("args argv cmd cmdline command commandline exec execreload execstart execstartpost execstartpre execstop hook script")
 	// commandVerbs do so too, but after a colon they are followed by an error.
 	commandVerbs = strings.Fields("execute executing ran run running")
+	// errorSubjects start common errors, as in "connection refused", and so are no programs.
+	errorSubjects = strings.Fields(`access asn1 authentication bad broken can client config configmap connection context could
+		couldn crypto decode dial did duplicate end exec exit expected field fork get grpc http illegal inappropriate input insufficient
+		internal io json key length lstat net oidc open operation parse pem permission post put read request resource rpc secret secrets
+		server service signal signature stat status timeout tls token user write x509 yaml`)
 	// adviceVerbs precede a flag in a sentence, as in "use -v for details".
 	adviceVerbs = strings.Fields("add pass remove see set specify try use using")
 )

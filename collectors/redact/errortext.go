@@ -7,31 +7,32 @@ import (
 
 var (
 	// troubleWords say, like failureWords, that something went wrong. They can also stand in the middle of an error.
-	troubleWords = strings.Fields(`already bad broken can't closed corrupt couldn't deleted dial didn't disabled doesn't down duplicate
-		empty asked exit expected full illegal inappropriate insufficient invalidated isn't killed limited locked lost must never nil no
-		outdated required reset revoked sealed set stopped terminated undefined unreachable unrecognized untrusted`)
+	troubleWords = strings.Fields(`already asked bad broken can't closed corrupt couldn't deleted dial didn't disabled doesn't down
+		duplicate empty exit expected full illegal inappropriate insufficient invalidated isn't killed limited locked must nil no outdated
+		required reset revoked sealed set stopped terminated undefined unreachable unrecognized untrusted`)
 	// errorWords are the other words that the errors of Go, Linux, Kubernetes and credential providers are made of.
-	errorWords = strings.Fields(`a account access address after allowed an and api apiserver are argument as at audience
-		audiences authenticate authentication authority authorization authorize authorized available base64 be bearer because been before
-		being between body bootstrap bound busy but by byte bytes cache call can certificate character characters check client
-		cluster code complete condition config configmap configmaps configuration configured connect connection contain contains content
-		context could create credential credentials cryptographic currently data deadline decode decrypt delete device did
-		directory disk do does during encoding end endpoint etcd exec exist exists field fetch file find for fork format found from
-		gateway generate get given got grant handle handshake has have header host http https i/o id identity implemented in input internal
-		into ioctl is issued issuer it its json jwt key keys kubelet large least leader left length line list load long longer lookup
-		lstat many match may metadata method more name namespace network node nodes number object occurred of on one only open operation or out output
-		parse path pem peer permission permitted pipe pod pods post present primitive process provide provided provider providers proxy put
-		rate read read-only reading ready received refresh registered registry relationship remote request requested requests resolve
-		resource response result retrieve role route running secret secrets segments send sent server service serviceaccount serviceaccounts
-		short should side sign signal signature signed signing size socket source space specified stat status stream such supported sync
-		syntax system target tcp temporarily temporary than the time tls to token tokens type udp uid unix unmarshal update upstream url
-		used user valid validate validation value vault verification verify version volume waiting was watch were when while with without
-		write yet`)
+	errorWords = strings.Fields(`a access account address admission after again allotted allowed an and api apiserver are argument as
+		at audience audiences authenticate authentication authority authorization authorize authorized available base64 be bearer because
+		been before being between body bootstrap bound busy but by byte bytes ca cache call calling can cert certificate certs character
+		characters check client cluster code complete condition config configmap configmaps configuration configured connect connection
+		contain contains content context could create credential credentials cryptographic currently data deadline decode decrypt delete
+		device did directory disk do does during enabled encoding end endpoint endpoints etcd exec exist exists fetch field file find for
+		fork format found from fulfilled gateway generate get given got grant handle handshake has hash have header host http https i/o id
+		identity implemented in input internal into ioctl is issued issuer it its json jwt key keys kubelet large later leader least left
+		length limiter line list load long longer lookup lstat many match may metadata method modified more name namespace network node
+		nodes number object occurred of on one only open operation or out output parse path peer pem permission permitted pipe pod pods
+		post present primitive process provide provided provider providers proxy put quota rate read read-only reading ready received
+		refresh registered registry relationship remote request requested requests resolve resource response result retrieve return
+		returned role route running secret secrets segments send sent server service serviceaccount serviceaccounts short should shutting
+		side sign signal signature signed signing size socket source space specified stat status stream such supported sync syntax system
+		target tcp temporarily temporary than the time tls to token tokenrequest tokens try type udp uid unix unmarshal update upstream
+		url us used user valid validate validation value vault verification verify version volume wait waiting was watch webhook were when
+		while with without write yet`)
 	// errorSources are the packages that start their errors with their name and a colon.
-	errorSources = strings.Fields("asn1 etcdserver exec grpc http io json net/http oauth2 oidc pem rpc tls x509 yaml")
-	// objectKinds precede the name of an object in Kubernetes' errors.
-	objectKinds = strings.Fields(`secret secrets configmap configmaps serviceaccount serviceaccounts volume pod pods container
-		deployment job service namespace node`)
+	errorSources = strings.Fields("asn1 etcdserver exec grpc http http2 io json net/http oauth2 oidc pem rpc tls x509 yaml")
+	// objectKinds and kindsWithValues precede the name of an object in Kubernetes' errors.
+	objectKinds     = strings.Fields("serviceaccount serviceaccounts volume pod pods container deployment job service namespace node")
+	kindsWithValues = strings.Fields("secret secrets configmap configmaps")
 	// numberLabels precede a number in an error, as in "exit status 1".
 	numberLabels = strings.Fields("byte code have least line status than")
 )
@@ -43,9 +44,9 @@ func isErrorText(s string, from, to int) bool {
 	if byteAt(s, to) == ':' && (isListed(errorSources, phrase) || isErrorCode(phrase)) {
 		return true
 	}
-	phrase, hasTrouble := cutHTTPStatus(phrase)
+	words, hasTrouble := cutHTTPStatus(phrase)
 	previous := ""
-	for word := range strings.FieldsSeq(phrase) {
+	for word := range strings.FieldsSeq(words) {
 		word = strings.TrimRight(word, ".,;")
 		if !isErrorWord(word, previous) {
 			return false
@@ -54,7 +55,8 @@ func isErrorText(s string, from, to int) bool {
 	}
 	next := skip(s, to, isBlank)
 	hasObject := next > to && (byteAt(s, next) == '/' || quoteLength(s, next) > 0) // open /run/db, secret "db" not found
-	return hasTrouble || hasObject
+	isOneWord := !strings.Contains(phrase, " ") && byteAt(s, to) != ':'
+	return hasObject || (hasTrouble && (!isOneWord || isListed(failureWords, previous)))
 }
 
 func isTrouble(word string) bool { return isListed(failureWords, word) || isListed(troubleWords, word) }
@@ -94,13 +96,19 @@ func cutHTTPStatus(phrase string) (words string, isStatus bool) {
 	return phrase, false
 }
 
-// isQuotedObject reports whether s[from:to] is an object's quoted name after its kind, as in `volume "db-password": watch closed`.
-func isQuotedObject(s string, from, to int) bool {
-	key := keyStart(s, from, to)
-	if key == from || !isObjectName(s[from:to]) {
+// namesObject reports whether s[from:to] is an object's name after its kind, as in `volume db-password: watch closed`.
+// A value may follow the name of a Secret or a ConfigMap, unless that name is quoted as in Kubernetes' errors.
+func namesObject(s string, from, to int) bool {
+	name, key := s[from:to], keyStart(s, from, to)
+	isQuoted := key < from && isObjectName(name)
+	before, isSeparate := strings.CutSuffix(lineBefore(s, key, 48), " ")
+	if !isSeparate || (!isQuoted && !isHyphenatedName(name)) {
 		return false
 	}
-	before, isSeparate := strings.CutSuffix(lineBefore(s, key, 32), " ")
 	kind := before[len(strings.TrimRightFunc(before, unicode.IsLetter)):]
-	return isSeparate && isListed(objectKinds, kind)
+	if isListed(kindsWithValues, kind) {
+		return isQuoted
+	}
+	isCompoundKind := isUpper(byteAt(kind, 0)) && endsInAny(kind, "webhookconfiguration", "role", "binding", "class", "apiservice", "flowschema")
+	return isCompoundKind || isListed(objectKinds, kind)
 }

@@ -62,7 +62,9 @@ func named(s string, from, to int) span {
 	if !quoted && (how == colon || how == assigned) && mayHaveSpaces(c, v, isFirst) {
 		masked = phraseEnd(s, end, isFirst)
 	}
-	isError := how == colon && !quoted && (isErrorText(s, start, masked) || (masked > end && isQuotedObject(s, from, to)))
+	fillsLine := !quoted && startsLine(s, key) && endsLine(s, masked)
+	isSetPassword := c == password && fillsLine && s[start:masked] != "Required value" // of Kubernetes' validation
+	isError := how == colon && !quoted && !isSetPassword && (isErrorText(s, start, masked) || (masked > end && namesObject(s, from, to)))
 	if isNotValue(strings.TrimRight(v, ".:")) && (masked == end || isError) {
 		return span{}
 	}
@@ -81,14 +83,14 @@ func named(s string, from, to int) span {
 	isQuotedName := mayBeOneName && from > 0 && quoteLength(s, from-1) > 0 && quoteLength(s, end) > 0 // the role "token:reader"
 	standsAlone := masked == end || isNotValue(wordAt(s, skip(s, end, isBlank)))
 	isAddress := mayBeOneName && standsAlone && x.keyMayBeObject() && isPortOrVersion(v) // vault-token:8200
-	x.alone = x.last && startsLine(s, key) && !isQuotedName
+	x.alone = ((x.last && startsLine(s, key)) || isSetPassword) && !isQuotedName
 	x.words = masked > end
 	x.prefixed = byteAt(s, from-1) == '/'
 	x.isError = isError || ((isQuotedName || isAddress) && c != password)
 	x.spaced = how == assigned && isBlank(s[to]) && byteAt(s, skip(s, to, isBlank)) == '='
 	x.column = how == prose && at > to+1 && s[to] != '=' && !strings.HasSuffix(s[:at], " is ")
 	isErrorChain := how <= colon && len(v) < 16 && byteAt(s, end) == ':' && !(x.keyIsIdentifier() && x.isGenerated(8)) &&
-		(c != password || how == prose || isError)
+		((c != password && !x.keyIsIdentifier()) || how == prose || isError)
 	endsPath := how == prose && x.prefixed
 	if c == account && !endsPath {
 		if offset := x.passwordOffset(lineBefore(s, from, 32)); offset > 0 {

@@ -2,17 +2,10 @@ package redact
 
 import "strings"
 
-var (
-	// failureWords start the part of a message that says what went wrong, as in "password=X was rejected".
-	failureWords = strings.Fields(`aborted cannot canceled cancelled denied eof err error exceeded exited expired failed fails failure forbidden
-		incorrect invalid malformed mismatch missing not refused rejected timed timeout too unable unauthorized unavailable unexpected
-		unknown unsupported wrong`)
-	// errorSubjects start common errors, as in "password: connection refused". Alone, one may be a password.
-	errorSubjects = strings.Fields(`access asn1 authentication bad broken can client config configmap connection context could
-		couldn crypto decode dial did duplicate end exec exit expected field fork get grpc http illegal inappropriate input insufficient
-		internal io json key length lstat net oidc open operation parse pem permission post put read request resource rpc secret secrets
-		server service signal signature stat status timeout tls token user write x509 yaml`)
-)
+// failureWords start the part of a message that says what went wrong, as in "password=X was rejected".
+var failureWords = strings.Fields(`aborted cannot canceled cancelled denied eof err error exceeded exited expired failed fails failure forbidden
+	incorrect invalid malformed mismatch missing not refused rejected timed timeout too unable unauthorized unavailable unexpected
+	unknown unsupported wrong`)
 
 func isListed(list []string, word string) bool {
 	for _, w := range list {

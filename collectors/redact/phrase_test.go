@@ -59,6 +59,11 @@ func TestAPassphraseThatStartsLikeAnErrorIsMasked(t *testing.T) {
 failed to read password: «not all who wander»
 password: «the moon was rejected»
 password: «denied!»
+password: «too short»
+passphrase: «no space left»
+bind with password: «locked», port: 1
+pass: «open sesame»
+login with api_key: «lanternfish»: denied
 password: «invalid 1234»
 password: «404 Pelican Garden»
 password: «set SAIL_TODAY»
@@ -82,10 +87,11 @@ invalid password: too short
 ldap password: connection refused
 db password: the server could not find the requested resource
 spec.password: Required value
-password: must have 8 characters
+bad password: must have 8 characters
 sync shop/db-password: context deadline exceeded
 failed to refresh token: oauth2: cannot fetch token: 400 Bad Request
 invalid bearer token: square/go-jose: error in cryptographic primitive
+MutatingWebhookConfiguration inject-token: failurePolicy changed from Ignore to Fail
 volume ops-token: the disk is full
 volume db-password: vault is sealed
 invalid API key: permission denied
@@ -97,6 +103,12 @@ failed to fetch token: serviceaccounts "default" not found
 failed to fetch anonymous token: unexpected status: 401 Unauthorized
 failed to fetch oauth token: unexpected status from GET request to https://auth.example.com/token: 403 Forbidden
 failed to fetch token: Post "https://10.0.0.1:6443/api": net/http: TLS handshake timeout
+failed to validate token: failed to get CA certs: Get "https://127.0.0.1:6444/cacerts": EOF
+failed to validate token: token CA hash does not match the Cluster CA certificate hash
+failed to fetch token: the server was unable to return a response in the time allotted
+failed to fetch token: the server has received too many requests and has asked us to try again later
+unable to create Secret: client rate limiter Wait returned an error: context deadline exceeded
+error creating secret: admission webhook "policy.example.com" denied the request
 failed to get token: 503 Service Unavailable
 failed to get token: the server has asked for the client to provide credentials
 user ops needs a password: set ETCDCTL_PASSWORD

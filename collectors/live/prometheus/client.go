@@ -256,7 +256,7 @@ func (c *client) read(status int, text []byte, v any) *collectors.Gap {
 	case status == http.StatusForbidden:
 		return collectors.Gapf(collectors.Forbidden, "%s does not let these credentials read", c.name)
 	case status >= 300 && status < 400:
-		return collectors.Gapf(collectors.Unauthorized, "%s redirects, possibly to a login page", c.name).With("give a token: --prometheus-token-file FILE")
+		return collectors.Gapf(collectors.Unauthorized, "%s redirects, possibly to a login page", c.name).With("give a token with --prometheus-token-file FILE")
 	case status == http.StatusNotFound && err != nil:
 		return collectors.Gapf(collectors.Absent, "%s has no /api/v1 below %s", c.name, cmp.Or(c.base.Path, "/")).With("give the URL with its prefix: Mimir has /prometheus, VictoriaMetrics' cluster /select/0/prometheus")
 	case err != nil && status >= 500:
