@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
@@ -66,6 +67,8 @@ type object struct {
 	Restart bool `json:"restart,omitempty"`
 	// Released is set for a deleted object that loses finalizers, and may then be gone.
 	Released bool `json:"released,omitempty"`
+	// HelmFields are those that Helm managed before the latest write.
+	HelmFields *metav1.ManagedFieldsEntry `json:"helmFields,omitempty"`
 
 	// Until the first write: what was read, and what is sent.
 	written bool
@@ -120,6 +123,9 @@ func (x *object) next(now document, d txn.Direction) (_ document, kept []string,
 	return nil, nil, txn.ErrChanged
 }
 
+// maxConflicts is how often a write is repeated because the object has changed since it was read.
+const maxConflicts = 8
+
 // put writes an object, and returns what the API server made of it.
 func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query string) (document, error) {
 	for try := 0; ; try++ {
@@ -134,13 +140,16 @@ func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query str
 		if err := destroysData(now, next); err != nil {
 			return nil, err
 		}
+		if now != nil {
+			x.HelmFields = helmFieldsOf(now)
+		}
 		if !equal(next, bare(now)) {
 			now, err = c.write(ctx, x.Path, query, now, next)
 		} else if len(kept) > 0 {
 			return nil, fmt.Errorf("%s: %w", checks.List(kept, 3), txn.ErrChanged)
 		}
 		switch {
-		case writer.StatusCode(err) == http.StatusConflict && try < 8: // a controller has written the status
+		case writer.StatusCode(err) == http.StatusConflict && try < maxConflicts: // a controller has written the status
 			continue
 		case err == nil && len(kept) > 0:
 			err = fmt.Errorf("somebody else has changed %s since, which stays; the other fields go back", checks.List(kept, 3))
@@ -314,6 +323,9 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 			return err
 		case d == txn.Forward && !x.written:
 			x.After, x.written = result, true
+		}
+		if err := e.returnFieldsToHelm(ctx, x); err != nil {
+			e.doubt = "the next helm upgrade needs --force-conflicts, because Helm did not get its fields back: " + err.Error()
 		}
 	}
 	return e.update()
