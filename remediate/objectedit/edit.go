@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
@@ -44,6 +43,8 @@ type Edit struct {
 	network   *network // nil unless the edit concerns Services or DNS
 	inventory *inventory
 
+	keptFields error // why Helm has not got its fields back after the latest write
+
 	earlierPods map[types.UID]bool // from before the latest write; nil unless that may start a migration
 	ranOnData   string             // a pod that has run since
 }
@@ -67,8 +68,8 @@ type object struct {
 	Restart bool `json:"restart,omitempty"`
 	// Released is set for a deleted object that loses finalizers, and may then be gone.
 	Released bool `json:"released,omitempty"`
-	// HelmFields are those that Helm managed before the latest write.
-	HelmFields *metav1.ManagedFieldsEntry `json:"helmFields,omitempty"`
+	// Managers are the field managers before the latest write, if Helm is one of them.
+	Managers managers `json:"managers,omitempty"`
 
 	// Until the first write: what was read, and what is sent.
 	written bool
@@ -141,7 +142,7 @@ func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query str
 			return nil, err
 		}
 		if now != nil {
-			x.HelmFields = helmFieldsOf(now)
+			x.Managers = managersUnderHelm(now)
 		}
 		if !equal(next, bare(now)) {
 			now, err = c.write(ctx, x.Path, query, now, next)
@@ -286,6 +287,7 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 	}
 	objects := slices.Clone(e.Objects)
 	e.expected, e.floor = e.Worked, e.Available
+	e.keptFields = nil
 	if e.finished { // what has broken since the edit is not the fault of its undo
 		e.expected = e.observe(ctx, objects[0], false).working(e.Worked)
 	}
@@ -311,6 +313,9 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 			continue
 		}
 		result, err := e.put(ctx, x, d, strict)
+		if result != nil { // also after a restore of only some fields
+			e.keptFields = errors.Join(e.keptFields, e.returnFields(ctx, x))
+		}
 		if d == txn.Forward && err != nil && !errors.Is(err, txn.ErrChanged) {
 			x.mayBeWritten = true
 		}
@@ -323,9 +328,6 @@ func (e *Edit) Write(ctx context.Context, d txn.Direction) error {
 			return err
 		case d == txn.Forward && !x.written:
 			x.After, x.written = result, true
-		}
-		if err := e.returnFieldsToHelm(ctx, x); err != nil {
-			e.doubt = "the next helm upgrade needs --force-conflicts, because Helm did not get its fields back: " + err.Error()
 		}
 	}
 	return e.update()

@@ -124,6 +124,9 @@ func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
 	} else if e.network != nil {
 		reasons = e.unproven(d)
 	}
+	if e.keptFields != nil {
+		reasons = append(reasons, "the next helm upgrade may need --force-conflicts, because Helm did not get its fields back: "+e.keptFields.Error())
+	}
 	switch fields := e.Objects[0].uncertainFields(); {
 	case len(reasons) > 0:
 	case d == txn.Forward:

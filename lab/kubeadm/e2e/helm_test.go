@@ -42,6 +42,11 @@ apiVersion: v1
 kind: ResourceQuota
 metadata: {name: web}
 spec: {hard: {pods: "{{ .Values.size }}"}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{name: http, port: {{ .Values.size }} }]}
 END
 /shared/helm4 install shop /shared/shop -n shop --create-namespace --set size=10 --wait`
 
@@ -67,6 +72,7 @@ func TestHelmUpgrade(t *testing.T) {
 	}{
 		{"a changed and an added field", "deployment/web --set '" + requests + ".cpu=5m' --set '" + requests + ".memory=20Mi'", false},
 		{"an undone edit", "deployment/web --set '" + requests + ".cpu=6m'", true},
+		{"another key of a list", "service/web --set 'spec.ports[0].port=8080'", false},
 		{"an undone deletion", "resourcequota/web --delete", true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
