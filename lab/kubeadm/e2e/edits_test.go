@@ -64,7 +64,7 @@ func TestEdits(t *testing.T) {
 		}
 		wantHealthy(t, lab, kubeadm.Fault{})
 	})
-	t.Run("decision", func(t *testing.T) { testDifferingBackup(t, lab) })
+	t.Run("backup", func(t *testing.T) { testDifferingBackup(t, lab) })
 }
 
 func (e wrongEdit) kind() string { return strings.Fields(e.args)[0] }
@@ -136,7 +136,7 @@ func (e wrongEdit) testKill(t *testing.T, lab *kubeadm.Lab, stage string) {
 	wantFinished(t, m)
 }
 
-// testDifferingBackup takes the branch that gives up what the kubelet runs, so that the operator's edit takes effect.
+// testDifferingBackup gives up what the kubelet runs, so that the operator's edit takes effect.
 func testDifferingBackup(t *testing.T, lab *kubeadm.Lab) {
 	f, err := kubeadm.FindFault("manifest-backup")
 	must(t, err)
@@ -149,11 +149,10 @@ func testDifferingBackup(t *testing.T, lab *kubeadm.Lab) {
 		t.Fatalf("doctor does not name the backup:\n%s", report)
 	}
 	steps := repairs(report.Problems[i])
-	branch := slices.IndexFunc(steps, func(s matrix.Remedy) bool { return strings.Contains(s.Command, "kube-scheduler.yaml.bak") })
-	if len(steps) != 2 || branch < 0 || slices.ContainsFunc(steps, matrix.Remedy.Runnable) {
-		t.Fatalf("got %+v, want a decision with two branches", steps)
+	if len(steps) != 1 || !strings.Contains(steps[0].Command, "--remove-copy kube-scheduler.yaml.bak") || steps[0].GivesUp == "" {
+		t.Fatalf("got %+v, want the removal of the backup, with what it gives up", steps)
 	}
-	paste(t, m, steps[branch])
+	paste(t, m, steps[0])
 	wantSame()
 	wantHealthy(t, lab, f)
 }
