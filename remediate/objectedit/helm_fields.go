@@ -27,8 +27,9 @@ func managersUnderHelm(d document) managers {
 }
 
 // isHelm recognises Helm by the annotation that it sets, because its field manager has the name of its binary.
+// Flux's helm-controller forces conflicts. If it got an added field, its correction of drift would remove that.
 func isHelm(e metav1.ManagedFieldsEntry) bool {
-	return e.Operation == metav1.ManagedFieldsOperationApply && fieldsOf(e).Has(releaseAnnotation)
+	return e.Manager != "helm-controller" && e.Operation == metav1.ManagedFieldsOperationApply && fieldsOf(e).Has(releaseAnnotation)
 }
 
 func isOwn(e metav1.ManagedFieldsEntry) bool { return e.Manager == ownManager && e.Subresource == "" }

@@ -72,12 +72,13 @@ func TestFieldsGoBackToTheirManagers(t *testing.T) {
 func TestOnlyAnObjectOfHelm4GetsASecondUpdate(t *testing.T) {
 	const ofHelm = `{"f:metadata":{"f:annotations":{"f:meta.helm.sh/release-name":{}}}}`
 	for entry, want := range map[string]int{
-		"operation: Apply, fieldsV1: " + ofHelm:                2,
-		"operation: Update, fieldsV1: " + ofHelm:               1,
-		`operation: Apply, fieldsV1: {"f:data":{"f:mode":{}}}`: 1,
+		"manager: helm-controller, operation: Apply, fieldsV1: " + ofHelm:        1,
+		"manager: helm, operation: Apply, fieldsV1: " + ofHelm:                   2,
+		"manager: helm, operation: Update, fieldsV1: " + ofHelm:                  1,
+		`manager: kubectl, operation: Apply, fieldsV1: {"f:data":{"f:mode":{}}}`: 1,
 	} {
 		s := newServer(t)
-		s.put(settings, parse(t, "{kind: ConfigMap, data: {mode: old}, metadata: {managedFields: [{manager: helm, "+entry+"}]}}"))
+		s.put(settings, parse(t, "{kind: ConfigMap, data: {mode: old}, metadata: {managedFields: [{"+entry+"}]}}"))
 		updates := 0
 		s.stored = func(document) { updates++ }
 		if err := s.fix("cm/settings", "set data.mode=new"); err != nil {
