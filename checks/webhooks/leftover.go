@@ -60,7 +60,7 @@ func removeLeftovers(p *checks.Pass, v *checks.Verdict, gone webhooks.Service, r
 // removeWebhooks removes some webhooks of a configuration.
 func removeWebhooks(c configuration, leftovers []hook) checks.Remedy {
 	first := leftovers[0]
-	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: ownerAfterUninstall(first.Owner)}
+	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: ownerAfterUninstall(first.Owner), IsLeftover: true}
 	var names []string
 	for _, h := range leftovers {
 		names = append(names, h.Name)
@@ -79,7 +79,8 @@ func removeWebhooks(c configuration, leftovers []hook) checks.Remedy {
 }
 
 func removeAPIService(e webhooks.Extension) checks.Remedy {
-	action := &edit.Object{Resource: "apiservice", Name: e.Name, Owner: ownerAfterUninstall(e.Owner), Changes: []edit.Change{{Op: edit.Delete}}}
+	action := &edit.Object{Resource: "apiservice", Name: e.Name, Owner: ownerAfterUninstall(e.Owner), IsLeftover: true}
+	action.Changes = []edit.Change{{Op: edit.Delete}}
 	r := removal("delete the leftover "+apiServiceRef(e.Name).String(), action, "the API "+e.GroupVersion())
 	r.If = "" // unlike a webhook, it protects nothing while its backend is gone
 	return r

@@ -120,6 +120,25 @@ func Of(apiVersion, name string) (Kind, bool) {
 	return Kind{}, false
 }
 
+// ForResource returns the kind that kubectl knows by a name, such as "deployment" or "flowschemas.flowcontrol.apiserver.k8s.io".
+func ForResource(name string) (Kind, bool) {
+	name, group, hasGroup := strings.Cut(name, ".")
+	for _, k := range kinds {
+		if (name == k.Resource || strings.EqualFold(name, k.Name)) && (!hasGroup || group == k.Group()) {
+			return k, true
+		}
+	}
+	return Kind{}, false
+}
+
+// Group returns the kind's API group, which is empty for the core group.
+func (k Kind) Group() string {
+	if group, _, found := strings.Cut(k.APIVersion, "/"); found {
+		return group
+	}
+	return ""
+}
+
 // ForPath returns the kind that a list's API path, with or without namespace
 // and query, is of: /api/v1/namespaces/kube-system/pods is of Pod.
 func ForPath(path string) (Kind, bool) {

@@ -38,6 +38,8 @@
 // If the run has other warnings, the verifying step gets --wait-for CHECK, so that they do not fail it.
 // If the same check also warns about another namespace, it gets --wait-for CHECK@NAMESPACE.
 //
+// A chosen edit of an API object then gets that object's source, and what its owner does with the edit (owners.go).
+//
 // # What a revert restores
 //
 // The earlier value comes from one of these sources:

@@ -101,6 +101,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	result.Steps = p.withViewOfFirewalls(p.withViewOfNodes(result.Steps))
 	result.Candidates = p.explain(r, result.Steps)
 	result.Steps = p.withBackOffEnd(p.withOwnLogin(p.withRetry(result.Steps)))
+	p.addOwners(&result)
 	result.NoRepair = p.whyNoRepair(result)
 	if p.subject.IsLeftToProvider(problem) {
 		result.LeftTo = p.subject.At.Kind.Keeper()

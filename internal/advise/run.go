@@ -15,6 +15,8 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
@@ -29,6 +31,8 @@ type Run struct {
 	Views map[string]*collectors.Snapshot
 	// ForSteps is Snapshot with what the run has read in place of read-only steps. It may be nil.
 	ForSteps *collectors.Snapshot
+	// Owners, if set, looks up the owners of the object that a repair edits.
+	Owners func(*edit.Object) ownerchain.Chain
 	// IsLive is set if the run read a cluster or a node, and not files.
 	IsLive bool
 

@@ -58,6 +58,8 @@ type Object struct {
 	Changes         []Change
 	// Owner is not part of the command. A step with one needs a decision, and says where else to make the change.
 	Owner ownership.Owner
+	// IsLeftover says that the object's software was uninstalled, so that nothing reverts the edit. It is not part of the command.
+	IsLeftover bool
 	// IsOfRejectedPods says that the edit makes a workload's pods pass admission. It is not part of the command.
 	IsOfRejectedPods bool
 	// IsNarrowest says that no other repair gives up less protection, even by hand. It is not part of the command.

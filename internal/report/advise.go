@@ -18,6 +18,7 @@ func (r Run) forPlanner(observed []checks.Finding, functions []function.Status) 
 		Snapshot:     r.Snapshot,
 		Views:        r.Views,
 		ForSteps:     r.ForSteps,
+		Owners:       r.Owners,
 		IsLive:       r.Source == "live" || r.Source == "node",
 		Checks:       r.Checks,
 		OwnChecks:    r.Own,

@@ -22,8 +22,10 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
@@ -62,6 +64,8 @@ type Run struct {
 	// Unread, if set, is told each command of a step that would only read. ForSteps is Snapshot with what was read in their place, or nil.
 	Unread   func(command.Line)
 	ForSteps *collectors.Snapshot
+	// Owners, if set, looks up the owners of the object that a repair edits.
+	Owners func(*edit.Object) ownerchain.Chain
 	// SSHHosts are those that --ssh named.
 	SSHHosts []string
 	// FoundHosts are those that it found without the API server. NoHosts is set if it found none.

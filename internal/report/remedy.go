@@ -42,6 +42,9 @@ type Remedy struct {
 	Restarts string      `json:"restarts,omitempty"`
 	GivesUp  string      `json:"givesUp,omitempty"`
 	Undo     effect.Undo `json:"undo,omitempty"`
+	// Reverts says when the object's owner reverts the edit by itself, such as "Flux reverts this edit within 10m".
+	// It is empty unless the owner's settings say so.
+	Reverts string `json:"reverts,omitempty"`
 	// Parts are those from which the title was joined. Older reports have none.
 	Parts *advice.Parts `json:"parts,omitempty"`
 
@@ -59,7 +62,7 @@ func NewRemedy(s advice.Step) Remedy {
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: string(s.Recipe), Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
-		Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
+		Reverts: s.Reverts, Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {

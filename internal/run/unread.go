@@ -20,6 +20,7 @@ const mostUnread = 10
 func (s Spec) report(ctx context.Context, doc report.Run) *report.Report {
 	var unread []command.Line
 	doc.Unread = func(l command.Line) { unread = append(unread, l) }
+	doc.Owners = s.ownerLookup(ctx)
 	rep := report.New(doc)
 	if s.Node || s.Brief || s.Loose {
 		return rep

@@ -59,6 +59,8 @@ type Step struct {
 	Cost        effect.Cost
 	// Source says where a lasting change is made, if a distribution or a tool would revert this one.
 	Source string
+	// Reverts says when the object's owner reverts the edit by itself. It is empty unless the owner's settings say so.
+	Reverts string
 	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool
 	// Grounds say why the planner has proposed it.

@@ -69,7 +69,8 @@ func partOf(kind string, o objects.Object) Part {
 	if n := o.GetGeneration(); n > 0 {
 		p.Values[Revision] = fmt.Sprint(n)
 	}
-	p.Object, p.Owner = restorableJSON(kind, o), Owner(ownership.Of(o))
+	owner := ownership.Of(o)
+	p.Object, p.Owner = restorableJSON(kind, o), Owner{Tool: owner.Tool, Source: owner.Source}
 	clearUncompared(o)
 	switch o := o.(type) {
 	case *corev1.Node:

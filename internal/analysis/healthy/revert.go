@@ -83,7 +83,7 @@ func (h History) editOf(c comparison, d difference) *edit.Object {
 		o.Namespace, o.Name = namespace, name
 	}
 	if c.now != nil {
-		o.Owner = ownership.Owner(c.now.Owner)
+		o.Owner = ownership.Owner{Tool: c.now.Owner.Tool, Source: c.now.Owner.Source}
 		o.Revert.Found = []string{fmt.Sprintf("object=%s%.6x", digestPrefix, sha256.Sum256([]byte(encode(c.now.Values)+c.now.Object)))}
 	}
 	if d.unsafe != "" {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
@@ -37,6 +38,7 @@ func Plan(s *layout.Screen, steps []Step, total int) {
 	steps = slices.Clone(steps)
 	for i := range steps {
 		steps[i].leaveRestartToPreview()
+		steps[i].leaveOwnerToRemedy()
 	}
 	list(s, steps, total, lineOf)
 	var final []int
@@ -68,6 +70,18 @@ func (step *Step) leaveRestartToPreview() {
 		parts := *step.Parts
 		parts.SideEffect = ""
 		step.Parts = &parts
+	}
+}
+
+// leaveOwnerToRemedy drops a preview's note about the object's owner if the remedy has one, which rests on the owner's settings.
+func (step *Step) leaveOwnerToRemedy() {
+	if step.Parts == nil || step.Parts.Source == "" {
+		return
+	}
+	step.Changes = slices.Clone(step.Changes)
+	for i, change := range step.Changes {
+		notes := slices.DeleteFunc(splitLines(change.Notes), func(note string) bool { return strings.HasPrefix(note, ownership.NoteLead) })
+		step.Changes[i].Notes = strings.Join(notes, "\n")
 	}
 }
 

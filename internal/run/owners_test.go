@@ -1,0 +1,132 @@
+package run
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/webhooks"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+const (
+	fluxLabels        = `{"kustomize.toolkit.fluxcd.io/name": "infra", "kustomize.toolkit.fluxcd.io/namespace": "cd"}`
+	kustomizationFile = "-- get kube:/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/cd/kustomizations?fieldSelector=metadata.name%3Dinfra --\n"
+)
+
+// fluxWebhook has a webhook without a backend, which Flux applies.
+func fluxWebhook() string {
+	return strings.Replace(operatorWebhook("configmaps"), "{name: guard}", "{name: guard, labels: "+fluxLabels+"}", 1) +
+		`-- list kube:/api/v1/namespaces/db/services?fieldSelector=metadata.name%3Dop --
+-- get kube:/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?fieldSelector=metadata.name%3Dguard --
+{"items": [{"metadata": {"name": "guard", "labels": ` + fluxLabels + `}}]}
+-- get kube:/apis/kustomize.toolkit.fluxcd.io --
+{"versions": [{"version": "v1"}]}
+-- get kube:/apis/kustomize.toolkit.fluxcd.io/v1 --
+{"resources": [{"name": "kustomizations", "kind": "Kustomization", "namespaced": true}]}
+-- get kube:/apis/source.toolkit.fluxcd.io --
+{"versions": [{"version": "v1"}]}
+-- get kube:/apis/source.toolkit.fluxcd.io/v1 --
+{"resources": [{"name": "gitrepositories", "kind": "GitRepository", "namespaced": true}]}
+-- get kube:/apis/source.toolkit.fluxcd.io/v1/namespaces/cd/gitrepositories?fieldSelector=metadata.name%3Dfleet --
+{"items": [{"metadata": {"name": "fleet", "namespace": "cd"}, "spec": {"url": "https://bot:hunter2@git.example.com/fleet"}}]}
+` + kustomizationFile + `{"items": [{"metadata": {"name": "infra", "namespace": "cd"},
+"spec": {"interval": "20s", "path": "./prod", "sourceRef": {"kind": "GitRepository", "name": "fleet"}, "postBuild": {"substitute": {"pin": "hunter2"}}},
+"status": {"lastAppliedRevision": "main@sha1:3f9c2ab17e5d40c68b1a9e0f7d2c4b6a8e013579"}}]}
+`
+}
+
+func webhookSpec(script string) Spec {
+	return Spec{
+		Source: capture.NewScript(operatorNow, 0, txtar.Parse([]byte(script))), Started: operatorNow, Timeout: time.Minute,
+		Checks: []*checks.Check{webhooks.BackendMissing},
+	}
+}
+
+func reportOn(ctx context.Context, s Spec, r Result) *report.Report {
+	return s.report(ctx, new(Env).ReportOf(&Origin{}, r, 0, collectors.Cost{}))
+}
+
+func firstEdit(t *testing.T, rep *report.Report) report.Remedy {
+	t.Helper()
+	for _, step := range rep.Problems[0].Steps() {
+		if len(step.Fixes) > 0 {
+			return step
+		}
+	}
+	t.Fatalf("no step is an edit: %+v", rep.Problems[0].Steps())
+	return report.Remedy{}
+}
+
+// recordOwners returns the report on a script, and the replay of its capture. Without withOwners, that is an older capture.
+func recordOwners(t *testing.T, script string, withOwners bool) (live, replayed *report.Report) {
+	var file bytes.Buffer
+	recorder := capture.NewRecorder(&file)
+	s := webhookSpec(script)
+	s.Recorder = recorder
+	result := Evaluate(t.Context(), s)
+	if !withOwners {
+		s.Recorder = nil
+	}
+	live = reportOn(t.Context(), s, result)
+	if err := recorder.Close(capture.Meta{StartedAt: operatorNow}); err != nil {
+		t.Fatal(err)
+	}
+	stored, err := capture.Open(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for record := range stored.All() {
+		if bytes.Contains(record.Body, []byte("hunter2")) {
+			t.Errorf("the capture has a secret in %s", record.Request.URL)
+		}
+	}
+	s.Source, s.Replay, s.Recorder = stored, &stored.Meta, nil
+	return live, reportOn(t.Context(), s, Evaluate(t.Context(), s))
+}
+
+func TestARepairNamesItsSourceLiveAndInAReplay(t *testing.T) {
+	live, replayed := recordOwners(t, fluxWebhook(), true)
+	for _, rep := range []*report.Report{live, replayed} {
+		step := firstEdit(t, rep)
+		const source = "path ./prod of https://git.example.com/fleet at main@sha1:3f9c2ab1: "
+		if !strings.Contains(step.Parts.Source, source) || !strings.HasSuffix(step.Reverts, "within 20s") {
+			t.Errorf("got %q and %q", step.Parts.Source, step.Reverts)
+		}
+	}
+}
+
+func TestUnreadOwnersAreNamedAndGiveNoUnknown(t *testing.T) {
+	readable, old := recordOwners(t, fluxWebhook(), false)
+	denied, _ := recordOwners(t, fluxWebhook()+kustomizationFile+"gap: forbidden: no\n", true)
+	for reason, rep := range map[string]*report.Report{"this run does not have it": old, "forbidden": denied} {
+		step := firstEdit(t, rep)
+		if !strings.HasSuffix(step.Parts.Source, "could not read Kustomization cd/infra ("+reason+")") || step.Reverts != "" {
+			t.Errorf("got %q and %q", step.Parts.Source, step.Reverts)
+		}
+		if rep.Totals != readable.Totals {
+			t.Errorf("%s: got %+v, want %+v", reason, rep.Totals, readable.Totals)
+		}
+	}
+}
+
+func TestAHealthyRunReadsNoOwners(t *testing.T) {
+	s := webhookSpec(operatorService)
+	result := Evaluate(t.Context(), s)
+	var requests atomic.Int32
+	s.Source = sourceFunc(func(context.Context, collectors.Request) (*collectors.Reply, error) {
+		requests.Add(1)
+		return nil, collectors.Gapf(collectors.Absent, "nothing")
+	})
+	if rep := reportOn(t.Context(), s, result); len(rep.Problems) > 0 || requests.Load() > 0 {
+		t.Errorf("got %d problems and %d requests", len(rep.Problems), requests.Load())
+	}
+}
