@@ -139,16 +139,19 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
 	}
+	hasPassed := result.Verdict == proof.Fixed
+	result = withReverts(result, record)
 	l.recordVerdict(record, result, states)
 	l.draw(func(s *layout.Screen) {
 		fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)
+		addSources(s, record)
 		l.addSequel(s, record, result)
 	})
 	hasNotHelped := result.Verdict == proof.NotFixed && !result.IsCauseGone && len(record.ByHand) == 0
 	if l.Interactive && hasNotHelped && record.CanUndo() && ctx.Err() == nil {
 		l.offerUndo(ctx, record)
 	}
-	if result.Verdict == proof.Fixed {
+	if hasPassed {
 		l.succeed(ctx, success{record.Problem, earlier, result.Repaired})
 	}
 	return result, nil

@@ -1,0 +1,31 @@
+package dialogue
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+)
+
+// withReverts lowers a result if an owner will revert one of the plan's edits by itself. The proof ends too early to see that.
+func withReverts(result proof.Result, record *sequence.Record) proof.Result {
+	reverted := slices.IndexFunc(record.Steps, func(s sequence.Step) bool { return s.State == sequence.Done && s.Remedy.Reverts != "" })
+	if reverted < 0 || result.Verdict != proof.Fixed {
+		return result
+	}
+	result.Verdict = proof.Improved
+	result.Evidence = append([]string{"the problem is gone for now, but " + record.Steps[reverted].Remedy.Reverts}, result.Evidence...)
+	return result
+}
+
+// addSources says what is left to change in the sources of the objects that a plan has edited.
+func addSources(s *layout.Screen, record *sequence.Record) {
+	var notes []string
+	for _, step := range record.Steps {
+		if parts := step.Remedy.Parts; step.State == sequence.Done && parts != nil && parts.Source != "" {
+			notes = append(notes, layout.Sentence(parts.Source))
+		}
+	}
+	s.Row("Source", slices.Compact(notes)...)
+}
