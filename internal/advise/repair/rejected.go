@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 const gatesFlag = "feature-gates"
@@ -36,6 +37,7 @@ func (p faultyPod) withOtherRejected(r checks.Remedy) checks.Remedy {
 	if !slices.ContainsFunc(flags, isFlagSettled) && !slices.ContainsFunc(gates, isGateSettled) {
 		return r // the failure is another, and says nothing for the table
 	}
+	isOnlyOfGates := p.onlyRemovesGates(file, gates)
 	var instructions []string
 	for _, name := range flags {
 		part := p.unknownFlag(name)
@@ -48,20 +50,50 @@ func (p faultyPod) withOtherRejected(r checks.Remedy) checks.Remedy {
 			instructions = append(instructions, part.Title)
 		}
 	}
-	if gates = slices.DeleteFunc(gates, isGateSettled); len(gates) > 0 {
-		for _, name := range gates {
-			file.Changes = append(file.Changes, edit.Change{Op: edit.RemoveGate, Name: name})
-			if _, isKnown := lifecycle.LookupGate(build.Program, name); !isKnown {
-				r.If = addClause(r.If, " and ", name+" is not the mistyped name of a feature gate that you need")
-			}
+	others := slices.DeleteFunc(slices.Clone(gates), isGateSettled)
+	if len(instructions)+len(others) == 0 {
+		return r
+	}
+	var unknown []string
+	for _, name := range others {
+		file.Changes = append(file.Changes, edit.Change{Op: edit.RemoveGate, Name: name})
+		if _, isKnown := lifecycle.LookupGate(build.Program, name); !isKnown {
+			unknown = append(unknown, name)
 		}
-		instructions = append(instructions, "remove "+checks.List(gates, len(gates))+" from --"+gatesFlag)
 	}
-	if len(instructions) > 0 {
-		more := fmt.Sprintf(", and %s, because version %s rejects them all", strings.Join(instructions, ", and "), build.Program.Release(build.Minor))
-		r.Title = andThen(strings.TrimSuffix(r.Title, keepingOtherEntries), more)
+	if len(unknown) > 0 {
+		r.If = addClause(r.If, " and ", "you did not mean another feature gate by "+phrase.Or(unknown))
 	}
+	title := strings.TrimSuffix(r.Title, keepingOtherEntries)
+	if isOnlyOfGates {
+		_, remarks, _ := strings.Cut(title, "; ")
+		title = removingGates(gates) + phrase.Prefixed("; ", remarks)
+	} else if len(others) > 0 {
+		instructions = append(instructions, removingGates(others))
+	}
+	more := phrase.Prefixed(", and ", strings.Join(instructions, ", and "))
+	r.Title = andThen(title, fmt.Sprintf("%s, because version %s rejects them all", more, build.Program.Release(build.Minor)))
 	return r
+}
+
+func removingGates(names []string) string {
+	return "remove " + checks.List(names, len(names)) + " from --" + gatesFlag
+}
+
+// onlyRemovesGates reports whether an edit does nothing but take some of the named gates out of the pod's list.
+func (p pod) onlyRemovesGates(file *edit.File, names []string) bool {
+	if len(file.Changes) != 1 {
+		return false
+	}
+	change := file.Changes[0]
+	if change.Op == edit.RemoveGate {
+		return slices.Contains(names, change.Name)
+	}
+	kept := slices.DeleteFunc(strings.Split(p.flags[gatesFlag], ","), func(entry string) bool {
+		m := gateEntry().FindStringSubmatch(strings.TrimSpace(entry))
+		return m != nil && slices.Contains(names, m[1]) && takesOutGate(file, m[1])
+	})
+	return change == edit.Change{Op: edit.SetFlag, Name: gatesFlag, Value: strings.Join(kept, ",")}
 }
 
 // rejected returns the flags and feature gates of the pod with which a build certainly does not start.

@@ -82,8 +82,7 @@ func TestARevertRemovesAllRejectedGates(t *testing.T) {
 	other.node = "cp-2"
 
 	r := p.undoAll(x, []pod{other})
-	const want = "remove TTLAfterFinished=true from --feature-gates, and remove --port, and remove ExpandCSIVolumes from --feature-gates, " +
-		"because version 1.34 rejects them all"
+	const want = "remove TTLAfterFinished and ExpandCSIVolumes from --feature-gates, and remove --port, because version 1.34 rejects them all"
 	if r.Title != want || edit.RevertOf(r.Action) == nil || len(r.Action.(*edit.File).Changes) != 3 {
 		t.Errorf("got %+v, want a revert with three changes and the title %q", r, want)
 	}
