@@ -46,6 +46,9 @@ func (g Group) Comply(read Reader, replicaSets func(namespace string) []*appsv1.
 		return g.Changes
 	}
 	a, found := readApplicant(*g.refused, read, replicaSets)
+	if g.refused.CronJob != "" {
+		a, found = readCronJob(*g.refused, g.alike, read)
+	}
 	if !found {
 		return g.Changes
 	}
@@ -126,6 +129,9 @@ func (a applicant) comply() (Change, bool) {
 		return a.raiseDefaultLimits()
 	case strings.Contains(a.Message, mustSpecify):
 		return a.specifyResources()
+	}
+	if a.CronJob != "" { // a Job can wait until the quota has room
+		return Change{}, false
 	}
 	if c, found := a.rollInPlace(); found {
 		return c, true

@@ -32,6 +32,8 @@ type refusal struct {
 	last time.Time
 	// limits is the quota that refuses. It is zero if that was not read.
 	limits controllers.Quota
+	// idleJobs are the rejected Jobs of its CronJob that have done no work, if those were read.
+	idleJobs []string
 }
 
 // stale is how old a refusal is at which its workload has tried again by all
@@ -182,7 +184,7 @@ func (r refusal) subject() subject {
 	if r.Deployment != "" {
 		o = pods.Owner{Kind: "Deployment", Name: r.Deployment}
 	}
-	return subject{ns: r.Namespace, owner: o, labels: r.Labels, rejected: true, cronJob: r.CronJob}
+	return subject{ns: r.Namespace, owner: o, labels: r.Labels, rejected: true, cronJob: r.CronJob, idleJobs: r.idleJobs}
 }
 
 // advise adds numbers to the group, and returns its changes.

@@ -25,7 +25,9 @@ type subject struct {
 	// rejected says that the pod was never created.
 	rejected bool
 	// cronJob has created the Job whose pods are rejected. It is empty for any other subject.
-	cronJob  string
+	cronJob string
+	// idleJobs are those of that CronJob that have done no work. They are set only if its template can be patched.
+	idleJobs []string
 	siblings siblings
 	// keptClosed are the nodes that the change in hand would reopen, although they were probably closed on purpose.
 	keptClosed []string
@@ -54,6 +56,8 @@ func subjectOf(w pods.Waiter) subject {
 // holder names the object whose spec has to change.
 func (s subject) holder() string {
 	switch {
+	case len(s.idleJobs) > 0:
+		return "CronJob " + s.cronJob
 	case s.owner.Kind != "":
 		return s.owner.Kind + " " + s.owner.Name
 	case s.partial:
@@ -140,15 +144,37 @@ func (s subject) byHand(summary string) Change {
 
 // editCronJob opens the template from which the next Jobs are made. The template of the present Job cannot change.
 func (s subject) editCronJob(summary string) Change {
-	cronJob := s.target(false)
-	cronJob.Workload = Workload{Kind: "CronJob", Namespace: s.ns, Name: s.cronJob}
 	summary += "; it is in spec.jobTemplate of CronJob " + s.cronJob +
-		"; afterwards delete " + s.holder() + ", which keeps the old template and can hold up the next run"
-	return Change{Summary: summary, repair: []line{s.kubectl("edit cronjob/%s", s.cronJob)}, target: cronJob}
+		"; afterwards delete Job " + s.owner.Name + ", which keeps the old template and can hold up the next run"
+	return Change{Summary: summary, repair: []line{s.kubectl("edit cronjob/%s", s.cronJob)}, target: s.cronJobTarget()}
+}
+
+func (s subject) cronJobTarget() target {
+	t := s.target(false)
+	t.Workload = Workload{Kind: "CronJob", Namespace: s.ns, Name: s.cronJob}
+	return t
+}
+
+// patchCronJob changes the template from which the next Jobs are made. Deleting a Job cannot be undone, so the operator does that.
+func (s subject) patchCronJob(summary string, changes []edit.Change) Change {
+	t := s.cronJobTarget()
+	c := t.edits(summary, journaled, podedit.Below("spec.jobTemplate.spec.template.spec", changes)...)
+	c.repair[0].object.IsOfRejectedPods = true
+	var names []any
+	for _, name := range s.idleJobs {
+		names = append(names, name)
+	}
+	deletion := s.kubectl("delete job"+strings.Repeat(" %s", len(names)), names...)
+	title := "delete each Job that keeps the old template, because it cannot start and can hold up the next run; its own run is skipped"
+	c.repair, c.target = append(c.repair, deletion.titled(title)), t
+	return c
 }
 
 // patch returns the change of fields of the pod's spec, where that is kept.
 func (s subject) patch(summary string, changes ...edit.Change) Change {
+	if len(s.idleJobs) > 0 && len(changes) > 0 {
+		return s.patchCronJob(summary, changes)
+	}
 	if !s.templated() || s.ns == "" || len(changes) == 0 {
 		return s.byHand(summary)
 	}

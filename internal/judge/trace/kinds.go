@@ -38,7 +38,7 @@ var (
 
 // editable are the kinds that a change for Pending pods edits, and that a tool may manage.
 var editable = []kind{
-	{"apps/v1", "Deployment"}, {"apps/v1", "StatefulSet"}, {"apps/v1", "DaemonSet"}, replicaSet, {"batch/v1", "Job"},
+	{"apps/v1", "Deployment"}, {"apps/v1", "StatefulSet"}, {"apps/v1", "DaemonSet"}, replicaSet, {"batch/v1", "Job"}, {"batch/v1", "CronJob"},
 	volumeClaim, storageClass, resourceQuota, limitRange, namespaceKind, runtimeClass, mutatingWebhooks, mutatingPolicy,
 }
 
