@@ -226,8 +226,8 @@ type Problem struct {
 	Rivals []Rival `json:"rivals,omitempty"`
 	// Revisions say what the diagnosis changed in the results of its checks and of its rivals, and why.
 	Revisions []Revision `json:"revisions,omitempty"`
-	// Behind says why it comes after the problem before it: "unclassified", "idle", "known", "delay", "impact", "older",
-	// "severity", "confidence" or "equal".
+	// Behind says why it comes after the problem before it: "severity", "application", "idle", "unclassified", "known", "impact",
+	// "older", "confidence" or "equal". Older reports may have "delay".
 	Behind diagnose.Precedence `json:"behind,omitempty"`
 	// Budget is where the time of the slowest work in the problem goes.
 	Budget *budget.Budget `json:"budget,omitempty"`

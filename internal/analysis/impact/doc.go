@@ -24,8 +24,8 @@
 // etcd is without quorum or space. It also does if a supervisor or an installer reports such a process as down, or if a
 // certificate keeps the API server from connecting to etcd.
 //
-// Problems of equal impact are ordered by the worst state of their functions, urgency, severity, confidence, dated before
-// undated, measurements before messages, and how much they affect. A problem between two episodes is less urgent. Among
+// Problems of equal impact are ordered by the worst state of their functions, urgency, confidence, dated before
+// undated, measurements before messages, how much they affect, and age. A problem between two episodes is less urgent. Among
 // limited problems, one of 10 pods or more comes first. One that is a day old comes last, and one that is over twice as
 // old as another of similar size comes after it.
 package impact

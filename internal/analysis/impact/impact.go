@@ -37,7 +37,7 @@ func (l Level) Compare(m Level) int { return slices.Index(Levels, m) - slices.In
 // status returns the severity of a finding at this level. At the others, its check's thresholds decide.
 func (l Level) status(s checks.Status) checks.Status {
 	switch l {
-	case Blocking, Unavailable:
+	case Blocking, Unavailable, Inconsistent:
 		return checks.Critical
 	case Limited:
 		return checks.Warning
@@ -72,6 +72,8 @@ type Impact struct {
 	// Function is the worst state of the functions that it explains.
 	Function function.State
 	Affected
+	// IsOfWorkloads is set if a few workloads suffer, and neither the control plane nor a node has the fault.
+	IsOfWorkloads bool
 	// Lasted is for how long its workloads have suffered, or 0 if that is unknown.
 	Lasted time.Duration
 	// Quiet is set if nothing is seen to fail now.
@@ -95,6 +97,8 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		_, measures := s.Measures()
 		switch {
 		case confined && (measures && l == Degraded || !measures && (s.harm() <= trait.Namespace || s.harm() == trait.Service || l == Unmeasured)):
+			l = Limited
+		case confined && l == Degraded && s.harm() == trait.Gate && s.Observation.Logged: // a controller logs that namespace's rejections
 			l = Limited
 		case l == Unavailable && root.harm() == trait.Gate && !s.Down() && !s.fails(function.Read):
 			l = Blocking // an API server that rejects a write at admission still serves
@@ -131,6 +135,8 @@ func Of(all []Subject) (Impact, []checks.Status) {
 		own := count(all[:1], levels)
 		x.Namespaces, x.Namespace = own.Namespaces, own.Namespace
 	}
+	isInOneNamespace := x.Level == Unmeasured && x.Namespace != "" && !AddOn(x.Namespace)
+	x.IsOfWorkloads = (root.harm() == trait.Namespace || root.harm() == trait.Workloads) && (x.Level == Limited || isInOneNamespace)
 	return x, statuses
 }
 

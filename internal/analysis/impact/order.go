@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/model/order"
 )
 
 // Chronic is the age from which trouble is not what brought the operator.
@@ -28,7 +30,8 @@ func Sort[T any](items []T, impact func(T) Impact, evidence func(a, b T) int) {
 		evidence = func(T, T) int { return 0 }
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
-		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.Size()-a.Size())
+		return cmp.Or(a.Level.Compare(b.Level), b.Function.Compare(a.Function), b.urgency-a.urgency, evidence(a.item, b.item), b.Size()-a.Size(),
+			a.CompareAge(b.Impact))
 	})
 	for i, x := range all {
 		items[i] = x.item
@@ -54,6 +57,11 @@ func (x Impact) UrgencyAmong(all []Impact) int {
 // predates reports whether x was there well before other limited trouble that is not much smaller.
 func (x Impact) predates(y Impact) bool {
 	return y.Level == Limited && y.Lasted > 0 && x.Lasted > max(2*y.Lasted, y.Lasted+time.Minute) && (y.Pods == 0 || x.Pods < 2*y.Pods)
+}
+
+// CompareAge orders the newer trouble first, and trouble of unknown age last.
+func (x Impact) CompareAge(y Impact) int {
+	return cmp.Or(order.TrueFirst(x.Lasted > 0, y.Lasted > 0), cmp.Compare(x.Lasted, y.Lasted))
 }
 
 // Minor reports whether the cluster as a whole is unaffected at this level.

@@ -24,7 +24,7 @@ func TestFunctionsAgreeWithProblems(t *testing.T) {
 		{"a separate etcd", eventsDown, "read=impaired:events write=impaired:events redundancy=impaired:events critical/degraded"},
 		{
 			"and slow writes of pods", eventsDown + "; apiserver-write-latency-slo verb=PUT resource=pods",
-			"read=impaired:events write=impaired redundancy=impaired:events warning/degraded critical/degraded",
+			"read=impaired:events write=impaired redundancy=impaired:events critical/degraded warning/degraded",
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

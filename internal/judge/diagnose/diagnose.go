@@ -47,7 +47,8 @@ type Problem struct {
 	Preexisting bool
 
 	root    *observation
-	novelty novelty
+	concern concern
+	isOld   bool
 }
 
 // A Symptom is a finding that another explains.

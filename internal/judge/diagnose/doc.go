@@ -119,16 +119,19 @@
 //
 // # Order
 //
-// Problems are ordered by novelty (novelty.go), and then by impact (package impact):
+// A critical problem precedes a warning. Problems of one severity are ordered by their concern (novelty.go):
 //
-//  1. new harm, and critical problems that are in none of the last two classes;
-//  2. new load or latency that impairs no function;
-//  3. trouble that the last healthy run had, that was there ten minutes before a harmful change, or whose cause has ended
-//     while there is a bottleneck;
-//  4. risks, problems between two episodes, and known load or latency that impairs no function;
-//  5. unclassified messages of unknown programs, if another problem does harm and is not chronic.
+//  1. the control plane, a node or an add-on fails or is slow;
+//  2. a few workloads wait, as for a node, a volume or room in a quota;
+//  3. nothing fails because of it now, as with a risk, a webhook that fails open or a cause that has ended;
+//  4. the containers of one application fail, as with a wrong image or a crash;
+//  5. messages of unknown programs are unclassified;
+//  6. it would be in one of the classes 2 to 4, but is old.
 //
-// Without a healthy run or a harmful change to compare with, the first four are one class.
+// A warning is old if the last healthy run had it, if it was there ten minutes before a harmful change, or if it has lasted
+// a day. If a healthy run is recorded, the third class also has problems between two episodes, and delays that impair no function.
+//
+// Within a class, a new problem precedes an old one. Then the impact decides (package impact), and the remaining keys of rank.go.
 //
 // # Confidence
 //

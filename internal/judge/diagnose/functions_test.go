@@ -132,7 +132,7 @@ func TestWhatExplainsAFunction(t *testing.T) {
 		{"nor if they fail without a timeout", busyHost + " #p99=0.6; probed:write", "probed:write host-cpu-busy(etcd-apply-slow)"},
 		{"but if they are slow", busyHost + " #p99=0.6; probed:write #p99=1", "host-cpu-busy(etcd-apply-slow(probed:write))"},
 		{
-			"it comes before chronic trouble of the same impact", "etcd-member-unreachable /cp-3 critical #age=400000; etcd-quorum-lost ok; seen:services",
+			"it comes before chronic trouble of the same impact", "etcd-member-unreachable /cp-3 #age=400000; etcd-quorum-lost ok; seen:services",
 			"seen:services etcd-member-unreachable",
 		},
 		{"not a restart that is over", "kcm-restarts /cp-1 resumed; seen:reconcile critical", "seen:reconcile kcm-restarts"},

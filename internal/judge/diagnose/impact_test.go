@@ -48,6 +48,9 @@ func TestImpact(t *testing.T) {
 		{"no logs or exec", "seen:reach-kubelets critical", "critical degraded"},
 		{"no pod starts on one node of two", "seen:start-pods nodes/n1 critical; seen:start-pods nodes/n2 ok", "critical degraded"},
 		{"a webhook of one namespace impairs admission", hook + " namespace=shop; seen:admit", "warning limited"},
+		{"a controller logs the rejections of one namespace", strings.Replace(quota, "quota-exceeded", "admission-denied", 1) +
+			"; log:admission-denied controllers/cp-1 role=kube-controller-manager says=failure", "warning limited"},
+		{"an unfinished recovery", "host-recovery-unfinished", "critical inconsistent"},
 		{"an old version", "etcd-version-skew", "warning risk"},
 		{"a quota that is nearly full", "etcd-db-quota-usage /cp-1 critical", "critical imminent"},
 	} {
@@ -62,12 +65,13 @@ func TestImpact(t *testing.T) {
 	// Each is a separate problem, and they are in order.
 	for name, findings := range map[string]string{
 		"the levels": "host-recovery-unfinished critical; host-flag-refused /kube-scheduler critical role=kube-scheduler; " + hook +
-			"; node-pressure /n1; cert-serving-expiring critical is=hazard; " + quota + "; etcd-version-skew",
+			"; cert-serving-expiring critical is=hazard; node-pressure /n1; " + quota + "; etcd-version-skew",
 		"a cause in a message before a measured symptom":  "log:signing-key-changed says=cause #rank=80; etcd-apply-slow /cp-1",
 		"a dead API server before any other cause":        "log:etcd-unreachable critical fatal role=kube-apiserver says=failure; log:cloud-denied says=cause #rank=80",
 		"a function that suffers before a likelier cause": "log:api-slow says=failure; log:api-service-down says=reason #rank=56",
 		"a vague failure of the API before one namespace": refused + "; " + quota,
 		"one namespace before errors that are retried":    quota + "; log:tls-failing says=failure",
+		"one namespace before a webhook that fails open":  quota + "; webhook-backend-missing /mutatingwebhookconfiguration/g webhook=g slight #namespaces=8",
 		"critical before confirmed":                       "etcd-member-unreachable /cp-3 critical; log:cloud-denied says=cause #rank=80; etcd-quorum-lost ok",
 		"the more specific message":                       "log:signing-key-changed says=cause #rank=90; log:cloud-denied says=cause #rank=80",
 		"dated before undated":                            "log:signing-key-changed says=cause #rank=80; log:cloud-denied undated says=cause #rank=90",

@@ -30,10 +30,10 @@ func TestMessages(t *testing.T) {
 		want string
 	}{
 		{"a cause explains another log without a topology", lost(1), fsync, "wal-fsync-slow(lease-lost)"},
-		{"a cause that was last logged long before does not", lost(50), fsync, "wal-fsync-slow lease-lost"},
-		{"nor does one that began long after", lost(-50), fsync, "wal-fsync-slow lease-lost"},
-		{"a specific warning precedes an unrelated fatal symptom",
-			lost(0), message(c.CloudDenied, c.Workload, checks.Warning, 80, 0), "cloud-denied lease-lost"},
+		{"a cause that was last logged long before does not", lost(50), fsync, "lease-lost wal-fsync-slow"},
+		{"nor does one that began long after", lost(-50), fsync, "lease-lost wal-fsync-slow"},
+		{"a fatal symptom precedes an unrelated specific warning",
+			lost(0), message(c.CloudDenied, c.Workload, checks.Warning, 80, 0), "lease-lost cloud-denied"},
 		{"a confirmed cause in a message precedes a present fault of the same impact",
 			fsync, finding("host-kubelet-down", checks.Warning, "host/kubelet"), "wal-fsync-slow host-kubelet-down"},
 	} {

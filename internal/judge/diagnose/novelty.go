@@ -8,18 +8,20 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
-// A novelty says how likely it is that a problem is what brought the operator. It orders problems before their impact does.
-type novelty int
+// A concern says how likely it is that a problem is what brought the operator. It orders problems of one severity.
+type concern int
 
-// The novelties, the likeliest first.
+// The concerns, the likeliest first.
 const (
-	newHarm      novelty = iota
-	newDelay             // it slows a component, and impairs no function or workload
-	knownTrouble         // the last healthy run had it, or it is older than a change that does harm
-	idle                 // nothing fails because of it now
-	unclassified         // a message that ktriage does not understand
+	harmsCluster     concern = iota // the control plane, a node or an add-on fails or is slow
+	holdsUpWorkloads                // a few workloads wait, as for a node, a volume or room in a quota
+	harmless                        // nothing fails because of it now
+	ownFault                        // the containers of one application fail
+	unclassified                    // a message that ktriage does not understand
+	background                      // it is old, and does the cluster no harm
 )
 
 // settledAfter is how long a problem that impairs a function must have been recorded to count as known. A first run may be made
@@ -37,24 +39,54 @@ func (p Problem) KnownSince(last *healthy.Record, now time.Time) time.Time {
 
 func (p Problem) causes() []checks.Finding { return append([]checks.Finding{p.Root}, p.Siblings...) }
 
-// noveltyOf compares a problem with the last healthy run, or with the time of a harmful change.
-func (r Run) noveltyOf(p Problem) novelty {
-	since := p.KnownSince(r.Healthy, r.At)
-	settled := !since.IsZero() && (!p.Impact.Function.Bad() || r.At.Sub(since) >= settledAfter)
-	isRisk := p.Impact.Level == impact.Risk && p.Condition != c.ConfigChanged
+func (r Run) concernOf(p Problem) concern {
+	isOfWorkloads := p.Impact.IsOfWorkloads && p.Status() != checks.Critical
+	isHarmless := r.isHarmless(p)
 	switch {
-	case isRisk, p.Impact.Dormant:
-		return idle
-	case p.Status() == checks.Critical:
-		return newHarm
-	case p.onlyDelays() && !r.Healthy.KnownSince(p.causes(), r.At).IsZero():
-		return idle
-	case settled, p.Preexisting:
-		return knownTrouble
-	case p.onlyDelays():
-		return newDelay
+	case p.isUnclassified():
+		return unclassified
+	case r.isOld(p) && (isOfWorkloads || isHarmless):
+		return background
+	case isOfWorkloads && trait.HarmOf(p.Condition) == trait.Container && p.Impact.Namespaces <= 1:
+		return ownFault
+	case isHarmless:
+		return harmless
+	case isOfWorkloads:
+		return holdsUpWorkloads
 	}
-	return newHarm
+	return harmsCluster
+}
+
+// isHarmless reports whether no work is seen to fail because of a problem. Only a healthy run shows that a delay is harmless.
+func (r Run) isHarmless(p Problem) bool {
+	isRisk := p.Impact.Level == impact.Risk && p.Condition != c.ConfigChanged
+	isRetried := p.Impact.Level == impact.Limited && p.root.Logged && trait.HarmOf(p.Condition) == trait.Requests
+	switch {
+	case r.Healthy != nil && p.Impact.Dormant:
+		return true
+	case p.Status() == checks.Critical:
+		return false
+	}
+	return isRisk || isRetried || p.isSlight() || p.root.Over() || (r.Healthy != nil && p.onlyDelays())
+}
+
+// isSlight reports whether the trouble is limited, and shows in nothing worse than requests that skip a webhook.
+func (p Problem) isSlight() bool {
+	showsHarm := func(f checks.Finding) bool {
+		return f.Status.Bad() && !f.Has(impact.Slight) && f.Observation.Kind != c.WebhookSkipped
+	}
+	return p.Impact.Quiet || (p.Impact.Level == impact.Limited && !slices.ContainsFunc(p.Findings(), showsHarm))
+}
+
+// isOld reports whether a warning was there in the last healthy run, before a harmful change, or a day ago.
+// A critical problem is urgent at any age.
+func (r Run) isOld(p Problem) bool {
+	since := p.KnownSince(r.Healthy, r.At)
+	if p.onlyDelays() { // a further delay does not make it new
+		since = r.Healthy.KnownSince(p.causes(), r.At)
+	}
+	isSettled := !since.IsZero() && (!p.Impact.Function.Bad() || r.At.Sub(since) >= settledAfter)
+	return p.Status() != checks.Critical && (isSettled || p.Preexisting || p.Impact.Lasted >= impact.Chronic)
 }
 
 // onlyDelays reports whether the problem consists of load and latency, with no client behind them and no function impaired.
@@ -66,11 +98,6 @@ func (p Problem) onlyDelays() bool {
 		_, isDelay := delays[f.Observation.Kind]
 		return f.Status.Bad() && !isDelay
 	})
-}
-
-// isCurrentDiagnosis reports whether the problem is understood, does harm, and is not chronic.
-func (p Problem) isCurrentDiagnosis() bool {
-	return !p.isUnclassified() && p.Impact.Level != impact.Risk && p.Impact.Lasted < impact.Chronic
 }
 
 // isUnclassified reports whether the problem consists of messages that say nothing about their cause, from no known component.

@@ -16,7 +16,8 @@ func TestNewHarmComesFirst(t *testing.T) {
 	now := time.Now()
 	problem := func(id checks.ID, kind c.Kind, level impact.Level, f function.State) Problem {
 		root := checks.Finding{Check: id, Status: checks.Warning, Observation: c.Observation{Kind: kind}}
-		return Problem{Root: root, Impact: impact.Impact{Level: level, Function: f}, root: &observation{Finding: &root}}
+		x := impact.Impact{Level: level, Function: f, IsOfWorkloads: kind == c.PodsUnschedulable || kind == c.ImageUnavailable}
+		return Problem{Root: root, Condition: kind, Impact: x, root: &observation{Finding: &root}}
 	}
 	withSymptom := func(p Problem, kind c.Kind) Problem {
 		p.Symptoms = []Symptom{{Finding: checks.Finding{Check: "symptom", Status: checks.Warning, Observation: c.Observation{Kind: kind}}}}
@@ -30,6 +31,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		newWriter  = problem("new", c.RunawayWriter, impact.Limited, function.Unknown)
 		newDelay   = problem("delay", c.EtcdSlow, impact.Degraded, function.Unknown)
 		newRisk    = problem("new", c.Hazard, impact.Risk, function.Unknown)
+		newImage   = problem("image", c.ImageUnavailable, impact.Unmeasured, function.Unknown)
 		critical   = oldLoad
 		beforeEdit = oldFault
 		ended      = problem("ended", c.NoSpaceAlarm, impact.Degraded, function.Unknown)
@@ -43,18 +45,23 @@ func TestNewHarmComesFirst(t *testing.T) {
 		want  checks.ID
 	}{
 		"known load yields to a new pod":         {oldLoad, newPod, time.Minute, "new"},
-		"not to a risk":                          {oldLoad, newRisk, time.Minute, "old"},
-		"nor if it is critical":                  {critical, newPod, time.Minute, "old"},
+		"and to a new risk":                      {oldLoad, newRisk, time.Minute, "new"},
+		"not if it is critical":                  {critical, newPod, time.Minute, "old"},
 		"nor if requests now fail":               {withSymptom(oldLoad, c.APIErrors), newPod, time.Minute, "old"},
 		"a further delay does not make it new":   {withSymptom(oldLoad, c.EtcdSlow), newWriter, time.Minute, "new"},
 		"a passed deadline does not renew a pod": {withSymptom(oldPod, c.WorkloadUnavailable), newWriter, time.Minute, "new"},
 		"a harmless delay follows new harm":      {newDelay, newPod, time.Minute, "new"},
 		"and precedes known trouble":             {oldPod, newDelay, time.Minute, "delay"},
-		"an incident's first run does not age":   {oldFault, newPod, time.Minute, "old"},
-		"a day of impairment does":               {oldFault, newPod, 24 * time.Hour, "new"},
+		"an incident's first run does not age":   {oldFault, newWriter, time.Minute, "old"},
+		"a day of impairment does":               {oldFault, newWriter, 24 * time.Hour, "new"},
+		"but it still precedes an application":   {oldFault, newPod, 24 * time.Hour, "old"},
+		"a critical risk precedes any warning":   {oldFault, imminent, 0, "new"},
+		"a risk precedes a wrong image":          {newImage, newRisk, 0, "new"},
+		"so does a pod that waits":               {newImage, oldPod, 0, "old"},
+		"unless that is known":                   {newImage, oldPod, time.Minute, "image"},
 		"without a record the impact decides":    {newPod, oldLoad, 0, "old"},
 		"an ended fault follows a critical one":  {ended, imminent, 0, "new"},
-		"unless it is older than a harmful edit": {beforeEdit, newPod, 0, "new"},
+		"a fault before a harmful edit is old":   {beforeEdit, newWriter, 0, "new"},
 	} {
 		r := Run{At: now}
 		if tt.known > 0 {

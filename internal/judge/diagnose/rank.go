@@ -16,31 +16,33 @@ import (
 type rankingKey struct {
 	name    string
 	compare func(a, b Problem, all []impact.Impact) int
-	behind  Precedence // of the later problem; empty if its novelty says why
+	behind  Precedence // of the later problem; empty if its concern says why
 }
 
 // rankingKeys order problems. The first key in which two differ decides.
 var rankingKeys = []rankingKey{
-	{"novelty", func(a, b Problem, _ []impact.Impact) int { return cmp.Compare(a.novelty, b.novelty) }, ""},
+	{"severity", func(a, b Problem, _ []impact.Impact) int { return b.Status().Severity() - a.Status().Severity() }, LessSevere},
+	{"concern", func(a, b Problem, _ []impact.Impact) int { return cmp.Compare(a.concern, b.concern) }, ""},
+	{"novelty", func(a, b Problem, _ []impact.Impact) int { return order.TrueFirst(!a.isOld, !b.isOld) }, IsKnown},
 	{"level", func(a, b Problem, _ []impact.Impact) int { return a.Impact.Level.Compare(b.Impact.Level) }, LessImpact},
 	{"function", func(a, b Problem, _ []impact.Impact) int { return b.Impact.Function.Compare(a.Impact.Function) }, LessImpact},
 	{"urgency", func(a, b Problem, all []impact.Impact) int {
 		return b.Impact.UrgencyAmong(all) - a.Impact.UrgencyAmong(all)
 	}, IsOlder},
-	{"severity", func(a, b Problem, _ []impact.Impact) int { return b.Status().Severity() - a.Status().Severity() }, LessSevere},
 	{"confidence", func(a, b Problem, _ []impact.Impact) int { return a.Confidence.doubt() - b.Confidence.doubt() }, LessCertain},
 	{"directness", func(a, b Problem, _ []impact.Impact) int {
 		return cmp.Compare(b.root.directness(), a.root.directness())
 	}, IsEqual},
 	{"size", func(a, b Problem, _ []impact.Impact) int { return b.Impact.Size() - a.Impact.Size() }, IsEqual},
+	{"age", func(a, b Problem, _ []impact.Impact) int { return a.Impact.CompareAge(b.Impact) }, IsOlder},
 	{"identity", func(a, b Problem, _ []impact.Impact) int { return compareIdentities(a.Root, b.Root) }, IsEqual},
 }
 
 // rank sorts problems by the ranking keys, and records which key put each behind the one before it.
 func (r Run) rank(problems []Problem) {
-	r.setNovelties(problems)
 	var impacts []impact.Impact
-	for _, p := range problems {
+	for i, p := range problems {
+		problems[i].concern, problems[i].isOld = r.concernOf(p), r.isOld(p)
 		impacts = append(impacts, p.Impact)
 	}
 	slices.SortStableFunc(problems, func(a, b Problem) int {
@@ -56,59 +58,43 @@ func (r Run) rank(problems []Problem) {
 func compareProblems(a, b Problem, all []impact.Impact) (int, Precedence) {
 	for _, key := range rankingKeys {
 		if order := key.compare(a, b, all); order != 0 {
-			return order, cmp.Or(key.behind, noveltyPrecedences[b.novelty])
+			return order, cmp.Or(key.behind, concernPrecedences[b.concern])
 		}
 	}
 	return 0, IsEqual
 }
 
-var noveltyPrecedences = map[novelty]Precedence{newDelay: OnlyDelays, knownTrouble: IsKnown, idle: IsIdle, unclassified: IsUnclassified}
-
-func (r Run) setNovelties(problems []Problem) {
-	hasBaseline := r.Healthy != nil || slices.ContainsFunc(problems, func(p Problem) bool { return p.Preexisting })
-	hasDiagnosis := slices.ContainsFunc(problems, Problem.isCurrentDiagnosis)
-	hasBottleneck := slices.ContainsFunc(problems, func(p Problem) bool { return p.Root.Has(c.Bottleneck) })
-	hasOutage := slices.ContainsFunc(problems, func(p Problem) bool { return p.Status() == checks.Critical && p.isCurrentDiagnosis() })
-	for i, p := range problems {
-		switch {
-		case hasDiagnosis && p.isUnclassified():
-			problems[i].novelty = unclassified
-		case hasBottleneck && p.root.Over() && p.Status() != checks.Critical:
-			problems[i].novelty = knownTrouble
-		case hasOutage && p.root.Over() && p.Status() != checks.Critical:
-			problems[i].novelty = idle
-		case hasBaseline:
-			problems[i].novelty = r.noveltyOf(p)
-		}
-	}
+var concernPrecedences = map[concern]Precedence{
+	holdsUpWorkloads: IsOfApplication, harmless: IsIdle, ownFault: IsOfApplication, unclassified: IsUnclassified, background: IsKnown,
 }
 
 // A Precedence says why a problem comes after another.
 type Precedence string
 
-// The precedences, in the order in which they decide.
+// The precedences.
 const (
-	IsUnclassified Precedence = "unclassified"
-	IsIdle         Precedence = "idle"
-	IsKnown        Precedence = "known"
-	OnlyDelays     Precedence = "delay"
-	LessImpact     Precedence = "impact"
-	IsOlder        Precedence = "older"
-	LessSevere     Precedence = "severity"
-	LessCertain    Precedence = "confidence"
-	IsEqual        Precedence = "equal"
+	LessSevere      Precedence = "severity"
+	IsOfApplication Precedence = "application"
+	IsIdle          Precedence = "idle"
+	IsUnclassified  Precedence = "unclassified"
+	IsKnown         Precedence = "known"
+	LessImpact      Precedence = "impact"
+	IsOlder         Precedence = "older"
+	LessCertain     Precedence = "confidence"
+	IsEqual         Precedence = "equal"
 )
 
 var precedenceReasons = map[Precedence]string{
-	IsUnclassified: "its messages are unclassified",
-	IsIdle:         "nothing fails because of it now",
-	IsKnown:        "it was there in the last healthy run, or before the harmful change or the present delay",
-	OnlyDelays:     "it impairs no function",
-	LessImpact:     "it has less impact",
-	IsOlder:        "it is older, smaller or quiet now",
-	LessSevere:     "it is less severe",
-	LessCertain:    "its cause is less certain",
-	IsEqual:        "it is otherwise equal, and less directly observed or no larger",
+	LessSevere:      "it is less severe",
+	IsOfApplication: "it affects only an application",
+	IsIdle:          "nothing fails because of it now",
+	IsUnclassified:  "its messages are unclassified",
+	IsKnown:         "it is not new",
+	LessImpact:      "it has less impact",
+	IsOlder:         "it is older, smaller or quiet now",
+	LessCertain:     "its cause is less certain",
+	IsEqual:         "it is otherwise equal, and less directly observed or no larger",
+	"delay":         "it impairs no function", // only in stored reports
 }
 
 // Reason is the precedence as a clause about the later problem.

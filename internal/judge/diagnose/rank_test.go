@@ -3,6 +3,7 @@ package diagnose
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -15,10 +16,12 @@ var rankingCases = map[string]struct {
 	setBack func(p, other *Problem)
 	want    Precedence
 }{
+	"concern":    {func(p, _ *Problem) { p.Impact.IsOfWorkloads = true }, IsOfApplication},
+	"age":        {func(p, other *Problem) { p.Impact.Lasted, other.Impact.Lasted = 90*time.Second, time.Minute }, IsOlder},
 	"novelty":    {func(p, _ *Problem) { p.Preexisting = true }, IsKnown},
 	"level":      {func(p, _ *Problem) { p.Impact.Level = impact.Limited }, LessImpact},
 	"function":   {func(p, _ *Problem) { p.Impact.Function = function.Unknown }, LessImpact},
-	"urgency":    {func(p, _ *Problem) { p.Impact.Lasted = impact.Chronic }, IsOlder},
+	"urgency":    {func(p, _ *Problem) { p.Impact.Dormant = true }, IsOlder},
 	"severity":   {func(_, other *Problem) { other.Root.Status = checks.Critical }, LessSevere},
 	"confidence": {func(p, _ *Problem) { p.Confidence = SymptomOnly }, LessCertain},
 	"directness": {func(p, _ *Problem) { p.root.Logged = true }, IsEqual},

@@ -41,7 +41,7 @@ func TestALaterProblemSaysWhyItIs(t *testing.T) {
 		finding("kcm-namespace-stuck", checks.Warning, "controllers/old"),
 		finding("etcd-quorum-lost", checks.Critical, "etcd"),
 	})
-	if len(d.Problems) != 2 || d.Problems[0].Behind != "" || d.Problems[1].Behind != LessImpact {
+	if len(d.Problems) != 2 || d.Problems[0].Behind != "" || d.Problems[1].Behind != LessSevere {
 		t.Errorf("got %+v", d.Problems)
 	}
 }
