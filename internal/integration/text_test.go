@@ -66,18 +66,21 @@ func causeOf(p report.Problem) string {
 	return p.Cause
 }
 
-// wantOneLineEach requires a line under Also for each further problem, with its status and a sentence.
-func wantOneLineEach(t *testing.T, text string, others []report.Problem) {
+// wantCausesAndSteps requires a line under Also for each further problem, with its whole cause and the way to its steps.
+func wantCausesAndSteps(t *testing.T, text string, others []report.Problem) {
 	t.Helper()
 	_, rest, _ := strings.Cut(text, "\nAlso ")
-	lines := strings.Split(rest, "\n")
+	lines := severity.Split(rest, -1)[1:]
 	for i, p := range others {
-		line := strings.TrimSpace(lines[min(i, len(lines)-1)])
-		if !strings.HasPrefix(line, strings.ToUpper(p.Status.String())+"  ") || !strings.HasSuffix(line, ".") {
-			t.Errorf("the further problem %s does not have one line:\n%s", p.Check, text)
+		if i >= len(lines) || !containsFold(unwrapped(lines[i]), unwrapped(term.Clean(p.Root().Headline()))) {
+			t.Errorf("the further problem %s lacks its cause:\n%s", p.Check, text)
+		} else if !strings.Contains(unwrapped(lines[i]), "Add --full for its steps.") {
+			t.Errorf("the further problem %s lacks the way to its steps:\n%s", p.Check, text)
 		}
 	}
 }
+
+var severity = regexp.MustCompile(`(?m)^ +(CRITICAL|WARNING)  `)
 
 // TestTextIsWhole compares the default report of every capture with its JSON.
 func TestTextIsWhole(t *testing.T) {
@@ -103,7 +106,7 @@ func TestTextIsWhole(t *testing.T) {
 					t.Errorf("--full lacks the headline %q", p.Root().Headline())
 				}
 			}
-			wantOneLineEach(t, text, r.Problems[min(1, len(r.Problems)):])
+			wantCausesAndSteps(t, text, r.Problems[min(1, len(r.Problems)):])
 			for _, lack := range r.Lacks() {
 				if !containsFold(full, unwrapped(term.Clean(lack.Detail))) {
 					t.Errorf("--full lacks the reason for an unknown, %q", lack.Detail)

@@ -1,32 +1,31 @@
 package answer
 
 import (
-	"slices"
 	"testing"
 
-	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/internal/analysis/identity"
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-func TestAShortLineSaysWhoseServiceIsMissing(t *testing.T) {
-	var p report.Problem
-	p.Condition = condition.WebhookBackendMissing
-	p.Identity.Owner = condition.Ref{Kind: identity.KindService, Namespace: "shop", Name: "guard"}
-	p.Cause = "Service shop/guard does not exist"
-	p.Summary = p.Cause
-	if got := shorter(p); !slices.Contains(got, "A webhook's Service shop/guard does not exist.") || slices.Contains(got, p.Cause+".") {
-		t.Errorf("got %q", got)
-	}
-}
-
-func TestAShortLineDoesNotEndBeforeItsVerb(t *testing.T) {
-	for headline, want := range map[string][]string{
-		"kube-apiserver on cp-1: 9 of 61 requests (15%) returned 5xx in 10s": nil,
-		"kube-scheduler on cp-1 restarted twice (Error (exit code 2))":       {"kube-scheduler on cp-1 restarted twice"},
+func TestAFurtherProblemHasItsCauseAndTheWayToItsSteps(t *testing.T) {
+	const (
+		cause    = `pods of shop/cart cannot be created because quota "compute" has too little left (500m of CPU, and 2 needed for each pod)`
+		sentence = `Pods of shop/cart cannot be created because quota "compute" has too little left (500m of CPU, and 2 needed for each pod).`
+		command  = "ktriage fix --problem 1c0ffee5-4f2a9c --context prod"
+	)
+	steps := []report.Remedy{{Title: "raise the quota", Role: checks.Repair}}
+	for name, tt := range map[string]struct {
+		problem       report.Problem
+		text, command string
+	}{
+		"a plan":   {report.Problem{Chosen: steps, FixCommand: command}, sentence + " This command shows its plan, and asks before it applies it:", command},
+		"steps":    {report.Problem{Chosen: steps}, sentence + " Add --full for its steps.", ""},
+		"no steps": {report.Problem{}, sentence, ""},
 	} {
-		if got := leadingClauses(headline); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", headline, got, want)
+		tt.problem.Status, tt.problem.Summary = checks.Warning, cause
+		r := &report.Report{Problems: []report.Problem{{Status: checks.Critical, Summary: "etcd is full"}, tt.problem}}
+		if got := Of(r, Brief).Rows[Also]; len(got) != 1 || got[0].Text != tt.text || got[0].Command != tt.command {
+			t.Errorf("%s: got %+v, want %q and %q", name, got, tt.text, tt.command)
 		}
 	}
 }

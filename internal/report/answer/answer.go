@@ -100,8 +100,6 @@ type Line struct {
 	// Seconds is the time that one stage of a request takes, and Share its part of the whole.
 	Seconds float64 `json:"seconds,omitempty"`
 	Share   float64 `json:"share,omitempty"`
-	// Shorter are other wordings of the whole line, the longest first.
-	Shorter []string `json:"-"`
 	// Priority says whether a short screen may leave the line out.
 	Priority report.Priority `json:"-"`
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -65,6 +66,9 @@ func Problems(w io.Writer, r *report.Report) error {
 		d.Answer = new(answer.Of(r, answer.Brief))
 		if d.Left > 0 {
 			d.Answer.Rows[answer.Also] = d.Answer.Rows[answer.Also][:mostProblems-1]
+		}
+		for i, line := range d.Answer.Rows[answer.Also] { // this document has their steps
+			d.Answer.Rows[answer.Also][i].Text = strings.TrimSuffix(line.Text, answer.PointerToSteps)
 		}
 	}
 	for _, l := range r.Lacks() {

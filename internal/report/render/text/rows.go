@@ -25,12 +25,10 @@ func paragraphs(s *layout.Screen, rows answer.Rows, groups ...[]answer.Topic) {
 const defaultHeight = 24
 
 // fitted leaves out optional lines, the least important first, while the answer is longer than the screen. It never cuts one.
-// Then it writes the table of components as a paragraph. Each further problem gets the longest wording that fits one line.
+// Then it writes the table of components as a paragraph. Further problems do not count, so that they displace no evidence.
 func fitted(a answer.Answer, o Options) answer.Answer {
-	for i, line := range a.Rows[answer.Also] {
-		lead := layout.Margin + len(part.State(*line.Status)+"  ")
-		a.Rows[answer.Also][i] = line.Within(cmp.Or(o.Width, layout.DefaultWidth) - lead)
-	}
+	others := a.Rows[answer.Also]
+	delete(a.Rows, answer.Also)
 	isTooLong := func() bool { return height(a, o) > cmp.Or(o.Height, defaultHeight) }
 	leaveOut := func(priority report.Priority) {
 		for topic := range a.Rows.All() {
@@ -46,6 +44,9 @@ func fitted(a answer.Answer, o Options) answer.Answer {
 	if whole := height(a, o); a.Status.Bad() && isTooLong() {
 		a.IsCompact = true
 		a.IsCompact = height(a, o) < whole
+	}
+	if len(others) > 0 {
+		a.Rows[answer.Also] = others
 	}
 	return a
 }
