@@ -11,6 +11,8 @@
 //     joining, renaming or reordering the files.
 //   - A sign of recovery, such as a Ready pod, ends the problem. It then has no remedies, and does not affect the exit code.
 //   - A harmless flag, label or object in a capture changes neither the first problem nor the command that repairs it.
+//   - Everyday trouble, such as a Pending pod or a dead webhook that fails open, changes neither the first problem of an
+//     incident of the control plane nor its plan. testdata/background has the objects of each trouble.
 //   - With a later, healthy capture, the problem is listed as gone.
 //   - Scrambled wording and misleading object names change no cause, confidence, order or step.
 //

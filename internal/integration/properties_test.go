@@ -163,7 +163,7 @@ type reported struct {
 	Also, Symptoms                                           []struct{ Check string }
 	Check, Condition, Target, State, Status, Summary, Impact string
 	FirstSeen, LastSeen                                      time.Time
-	Remedies                                                 []json.RawMessage
+	Remedies, Steps                                          []json.RawMessage
 	subject                                                  string // the object or instance, but never a file
 }
 

@@ -1,0 +1,210 @@
+package integration
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/dev/tier"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+const backgroundDir = "testdata/background/"
+
+// TestPropertiesOfBackgroundTrouble adds the objects of an everyday trouble to the capture of an incident of the control plane.
+// The capture's healthy record, if it has one, does not know the trouble.
+func TestPropertiesOfBackgroundTrouble(t *testing.T) {
+	t.Parallel()
+	tier.Need(t, tier.Replay)
+	var all []incident
+	for _, name := range everyCapture(t) {
+		all = append(all, incident{name: strings.ReplaceAll(name, "/", "-"), captures: []string{captureFile(name)}})
+	}
+	var troubles []property
+	for _, name := range namesBelow(t, backgroundDir, ".yaml") {
+		troubles = append(troubles, property{name, addingTrouble(t, name), sameFirstAndPlan})
+	}
+	testProperties(t, troubles, all, 6, requireInputs(t))
+}
+
+// TestBackgroundTroubleIsSeen shows that the added objects reach the checks.
+func TestBackgroundTroubleIsSeen(t *testing.T) {
+	t.Parallel()
+	tier.Need(t, tier.Replay)
+	healthy := incident{name: "healthy", captures: []string{recordingsDir + "kubeadm/healthy-workstation.tar.gz"}}
+	was := healthy.diagnose(t)
+	for name, want := range map[string]string{
+		"pending-pod": "pod everyday/train-", "wrong-image": "shop/preview:typo", "crashing-application": "CrashLoopBackOff",
+		"unused-claim": "everyday/old-uploads", "full-quota": "everyday/sandbox", "dead-webhook": "everyday/injector",
+		"old-cordon": "2 nodes", "dedicated-pool": "2 nodes",
+	} {
+		in := healthy
+		in.rewritten = withObjects(membersOf(in.captures[0]), troubleOf(t, name, was.StartedAt, time.Hour, "cp-1"))
+		args, remove := in.write(t)
+		_, out, _ := invoke(append([]string{"doctor", "-v"}, args...)...)
+		remove()
+		if !strings.Contains(unwrapped(out), want) {
+			t.Errorf("%s: the report lacks %q", name, want)
+		}
+	}
+}
+
+func addingTrouble(t *testing.T, name string) func(*rand.Rand, incident, baseline) (incident, precondition) {
+	return func(r *rand.Rand, in incident, was baseline) (incident, precondition) {
+		if !was().first().isIncident() {
+			return in, "its first problem is an incident of the control plane"
+		}
+		members := membersOf(in.captures[0])
+		node := firstNode(members)
+		if node == "" {
+			return in, "the API server lists a node"
+		}
+		ages := []time.Duration{2 * time.Minute, 40 * time.Minute, threeDays}
+		in.rewritten = withObjects(members, troubleOf(t, name, was().StartedAt, ages[r.IntN(len(ages))], node))
+		if slices.Equal(members, in.rewritten) {
+			return in, "it has a list to add that to"
+		}
+		return in, ""
+	}
+}
+
+// isIncident reports whether the problem is critical, or harms more than a few workloads.
+func (p reported) isIncident() bool {
+	level := impact.Level(p.Impact)
+	return p.Check != "" && (!level.Minor() || (level == impact.Limited && strings.HasPrefix(p.Target, "webhooks/")))
+}
+
+// troubleOf returns the objects of a trouble that began some time ago.
+func troubleOf(t *testing.T, name string, now time.Time, age time.Duration, node string) (objects []unstructured.Unstructured) {
+	text, err := os.ReadFile(backgroundDir + name + ".yaml")
+	if err != nil {
+		t.Error(err)
+	}
+	ago := func(d time.Duration) string { return now.Add(-d).UTC().Format(time.RFC3339) }
+	values := strings.NewReplacer(
+		"$BEGAN", ago(age), "$LAST_MONTH", ago(30*24*time.Hour), "$NOW", ago(0), "$NODE", node,
+		"$RENEWED", now.UTC().Format("2006-01-02T15:04:05.000000Z"),
+	)
+	for document := range strings.SplitSeq(values.Replace(string(text)), "\n---\n") {
+		var o unstructured.Unstructured
+		if err := yaml.Unmarshal([]byte(document), &o.Object); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		objects = append(objects, o)
+	}
+	return objects
+}
+
+// listURLs returns the URL of each list in a capture, by the member that has its reply.
+func listURLs(members []inputFile) map[string]*url.URL {
+	urls := map[string]*url.URL{}
+	for _, m := range members {
+		var request struct{ Verb, URL string }
+		name, isRequest := strings.CutSuffix(m.name, ".json")
+		if !isRequest || json.Unmarshal([]byte(m.text), &request) != nil || request.Verb != "list" {
+			continue
+		}
+		if u, err := url.Parse(request.URL); err == nil && u.Scheme == "kube" {
+			urls[name+".body"] = u
+		}
+	}
+	return urls
+}
+
+func firstNode(members []inputFile) string {
+	urls := listURLs(members)
+	for _, m := range members {
+		var list struct {
+			Items []struct{ Metadata struct{ Name string } }
+		}
+		if u := urls[m.name]; u != nil && u.Path == "/api/v1/nodes" && json.Unmarshal([]byte(m.text), &list) == nil && len(list.Items) > 0 {
+			return list.Items[0].Metadata.Name
+		}
+	}
+	return ""
+}
+
+// withObjects adds each object to the lists that would have had it.
+func withObjects(members []inputFile, objects []unstructured.Unstructured) []inputFile {
+	urls := listURLs(members)
+	members = slices.Clone(members)
+	for i, m := range members {
+		for _, o := range objects {
+			if u := urls[m.name]; u != nil && selects(u, o) {
+				members[i].text = withItem(members[i].text, o)
+			}
+		}
+	}
+	return members
+}
+
+func withItem(list string, o unstructured.Unstructured) string {
+	const start = `"items":[`
+	before, items, isList := strings.Cut(list, start)
+	if !isList {
+		return list
+	}
+	item, _ := json.Marshal(o.Object)
+	if !strings.HasPrefix(strings.TrimSpace(items), "]") {
+		item = append(item, ',')
+	}
+	return before + start + "\n" + string(item) + items
+}
+
+// selects reports whether the API server would list an object at a URL.
+func selects(u *url.URL, o unstructured.Unstructured) bool {
+	group := "/apis/" + o.GetAPIVersion()
+	if o.GetAPIVersion() == "v1" {
+		group = "/api/v1"
+	}
+	resource := strings.ToLower(o.GetKind()) + "s"
+	if u.Path != path.Join(group, resource) && u.Path != path.Join(group, "namespaces", o.GetNamespace(), resource) {
+		return false
+	}
+	byLabel, labelErr := labels.Parse(u.Query().Get("labelSelector"))
+	byField, fieldErr := fields.ParseSelector(u.Query().Get("fieldSelector"))
+	if labelErr != nil || fieldErr != nil {
+		return false
+	}
+	values := fields.Set{}
+	for _, requirement := range byField.Requirements() {
+		values[requirement.Field], _, _ = unstructured.NestedString(o.Object, strings.Split(requirement.Field, ".")...)
+	}
+	return byLabel.Matches(labels.Set(o.GetLabels())) && byField.Matches(values)
+}
+
+func sameFirstAndPlan(was, got diagnosis) error {
+	if err := sameFirst(was, got); err != nil {
+		return err
+	}
+	if a, b := was.first().plan(), got.first().plan(); !slices.Equal(a, b) {
+		return fmt.Errorf("the plan of %s changed\nwas: %q\nnow: %q", was.first(), a, b)
+	}
+	return nil
+}
+
+// plan returns the commands of the chosen steps that repair. A step without a command is represented by its title.
+func (p reported) plan() (steps []string) {
+	for _, raw := range p.Steps {
+		var step report.Remedy
+		if err := json.Unmarshal(raw, &step); err == nil && step.Role == checks.Repair {
+			steps = append(steps, cmp.Or(step.Command, step.Title))
+		}
+	}
+	return steps
+}
