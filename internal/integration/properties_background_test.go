@@ -75,12 +75,34 @@ func addingTrouble(t *testing.T, name string) func(*rand.Rand, incident, baselin
 			return in, "the API server lists a node"
 		}
 		ages := []time.Duration{2 * time.Minute, 40 * time.Minute, threeDays}
-		in.rewritten = withObjects(members, troubleOf(t, name, was().StartedAt, ages[r.IntN(len(ages))], node))
+		objects := troubleOf(t, name, was().StartedAt, ages[r.IntN(len(ages))], node)
+		if why := whyIncomplete(members, objects); why != "" {
+			return in, why
+		}
+		in.rewritten = withObjects(members, objects)
 		if slices.Equal(members, in.rewritten) {
 			return in, "it has a list to add that to"
 		}
 		return in, ""
 	}
+}
+
+// whyIncomplete says what else a real cluster would show of a trouble, and the capture cannot.
+func whyIncomplete(members []inputFile, objects []unstructured.Unstructured) precondition {
+	adds := func(kind string) bool {
+		return slices.ContainsFunc(objects, func(o unstructured.Unstructured) bool { return o.GetKind() == kind })
+	}
+	urls := listURLs(members)
+	for _, m := range members {
+		switch u := urls[m.name]; {
+		case u == nil:
+		case adds("Node") && strings.HasSuffix(u.Path, "/daemonsets") && strings.Contains(m.text, "desiredNumberScheduled"):
+			return "it has no DaemonSet that would need a pod on another node"
+		case adds("MutatingWebhookConfiguration") && strings.Contains(u.Query().Get("labelSelector"), "kubernetes.io/service-name in"):
+			return "it has no request for the endpoints of webhooks, which another webhook would change"
+		}
+	}
+	return ""
 }
 
 // isIncident reports whether the problem is critical, or harms more than a few workloads.
