@@ -1,10 +1,6 @@
 package generate
 
-import (
-	"fmt"
-
-	"github.com/ktriage/ktriage/lab/kubeadm"
-)
+import "fmt"
 
 // A harmlessChange is one of the things that happen to a cluster before an incident.
 type harmlessChange struct {
@@ -83,22 +79,6 @@ func changedObject(name, change, get, field, value string) harmlessChange {
 		node: "workstation",
 		make: "kubectl " + change,
 		kept: fmt.Sprintf(`[ "$(kubectl --request-timeout=5s %s -o jsonpath='{%s}')" = %s ]`, get, field, value),
-	}
-}
-
-// chronicPendingPod asks for more memory than any node has. Nobody wants its request cut.
-func chronicPendingPod() harmlessChange {
-	return harmlessChange{
-		name: "a Deployment whose pod fits no node",
-		node: "workstation",
-		make: `kubectl create namespace training
-		kubectl label namespace training ` + podSecurityLabel + `=privileged
-		kubectl -n training create deployment trainer --image=` + kubeadm.WorkloadImage + ` --dry-run=client -o json |
-			jq '.spec.template.spec |= (.tolerations = [{operator: "Exists"}] | .containers[0].resources.requests.memory = "4Ti")' |
-			kubectl create -f -
-		until kubectl -n training get pods -o yaml | grep -q 'reason: Unschedulable'; do sleep 0.5; done`,
-		kept: `kubectl --request-timeout=5s -n training get deployment trainer -o json |
-			jq -e '.spec.replicas == 1 and .spec.template.spec.containers[0].resources.requests.memory == "4Ti"' | grep -q true`,
 	}
 }
 

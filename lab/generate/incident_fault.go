@@ -14,8 +14,10 @@ import (
 type IncidentRules struct {
 	Conditions *trial.Choices `json:"conditions"`
 	// Works is a further probe, for a fault that the lab's own would miss.
-	Works       []FaultScript     `json:"works"`
-	HandOver    *FaultHandOver    `json:"handOver"`
+	Works    []FaultScript  `json:"works"`
+	HandOver *FaultHandOver `json:"handOver"`
+	// Correction is required if the scripts deliver objects, and so have an owner.
+	Correction  *FaultCorrection  `json:"correction"`
 	Protections []FaultProtection `json:"protections"`
 	// MayRemove matches the objects and protections that a right repair removes, such as what an uninstall has left.
 	MayRemove []*regexp.Regexp `json:"mayRemove"`
@@ -66,6 +68,9 @@ func (f Fault) Draw(seed trial.Seed) trial.Conditions {
 	if len(choices.Extent) == 0 && !f.readsExtent() {
 		conditions.Extent = ""
 	}
+	if !f.delivers() {
+		conditions.Owner = ""
+	}
 	return conditions
 }
 
@@ -104,7 +109,7 @@ func (f Fault) validateIncidentRules() error {
 	if slices.Contains(f.MayRemove, nil) {
 		errs = append(errs, errors.New("mayRemove has an empty item"))
 	}
-	errs = append(errs, f.validateOptionalScripts("works", f.Works))
+	errs = append(errs, f.validateOptionalScripts("works", f.Works), f.validateOwnerRules())
 	if h := f.HandOver; h != nil {
 		errs = append(errs, validateNames("handOver.cause", h.Cause), validateNames("handOver.action", h.Action))
 		errs = append(errs, f.validateOptionalScripts("handOver.run", h.Run))

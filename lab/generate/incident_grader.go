@@ -34,8 +34,11 @@ func (g *IncidentGrader) Try(ctx context.Context, t trial.Trial[Fault, trial.Out
 	conditions := f.Draw(g.Seed)
 	for _, build := range t.Builds {
 		fmt.Fprintf(g.Log, "=== %s with %s: %s\n", f.ID, build.Name, conditions)
-		s := &scene{grader: g, fault: f, conditions: conditions, build: build}
-		incident := trial.Incident{Scene: s, Conditions: conditions, HandOver: f.handOver(), Limits: g.Limits, Log: g.Log}
+		s := &scene{grader: g, fault: f.ownedBy(conditions.Owner), conditions: conditions, build: build}
+		incident := trial.Incident{Scene: s, Conditions: conditions, HandOver: s.fault.handOver(), Limits: g.Limits, Log: g.Log}
+		if conditions.Owner == trial.Helm {
+			incident.NextRelease = func(ctx context.Context) error { return s.shell().run(ctx, f.Correction.Run) }
+		}
 		outcome, summary, err := s.play(ctx, incident)
 		if err := errors.Join(err, t.Save(build, outcome)); err != nil {
 			return err

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/lab/trial"
 )
 
-// chronicAge is the least by which the chronic Pending pod is older than the fault.
+// chronicAge is the least by which the chronic troubles are older than the fault.
 const chronicAge = 90 * time.Second
 
 // Prepare applies the conditions from the oldest to the newest.
@@ -18,12 +18,15 @@ func (s *scene) Prepare(ctx context.Context) (trial.Diagnosis, error) {
 	if err := s.createCluster(ctx); err != nil {
 		return trial.Diagnosis{}, err
 	}
+	if err := s.installOwner(ctx); err != nil {
+		return trial.Diagnosis{}, fmt.Errorf("install the owner %s: %w", s.conditions.Owner, err)
+	}
 	var chronicFrom time.Time
-	if s.conditions.Background == trial.PendingPod {
-		if err := s.makeChange(ctx, chronicPendingPod()); err != nil {
+	for _, trouble := range chronicTroubles(s.conditions.Background) {
+		if err := s.makeChange(ctx, trouble); err != nil {
 			return trial.Diagnosis{}, err
 		}
-		chronicFrom = time.Now().Add(chronicAge)
+		chronicFrom = time.Now().Add(min(chronicAge, s.grader.Age))
 	}
 	if s.conditions.Record == trial.OutdatedRecord && !s.build.IsManual() {
 		if _, err := s.record(ctx); err != nil {
@@ -95,7 +98,7 @@ func (s *scene) makeDeliberateChange(ctx context.Context) error {
 // makeRecentChanges makes those that come minutes before the fault. It returns when they will be old enough.
 func (s *scene) makeRecentChanges(ctx context.Context) (time.Time, error) {
 	var changes []harmlessChange
-	if s.conditions.Background == trial.RepairedFault {
+	if s.conditions.Background&trial.RepairedFault != 0 {
 		changes = append(changes, repairedFault())
 	}
 	switch s.conditions.Innocent {

@@ -48,7 +48,9 @@ const (
 
 func (s *scene) Nodes() []kubeadm.Machine { return s.lab.Nodes }
 
-func (s *scene) shell() faultShell { return faultShell{lab: s.lab, extent: s.conditions.Extent} }
+func (s *scene) shell() faultShell {
+	return faultShell{lab: s.lab, extent: s.conditions.Extent, owner: s.conditions.Owner}
+}
 
 func (s *scene) Inject(ctx context.Context) (trial.Observation, error) {
 	if err := s.shell().run(ctx, s.fault.Run); err != nil {

@@ -35,6 +35,8 @@ func TestInvalidIncidentRules(t *testing.T) {
 		"handOver: {cause: [[]], action: [[rm]]}":                       "handOver.cause needs lists of words",
 		"works: [{node: cp-1, script: if}]":                             "item 1 of works",
 		"protections: [{name: policy, names: [[policy]]}]":              "check of policy has no script",
+		"conditions: {background: [noise]}":                             "background has the value noise",
+		"conditions: {owner: [flux]}":                                   "need a call of deliver",
 		"mayRemove: ['(']":                                              "missing closing )",
 		"conditions: {nodes: [1, 3]}\nworks: [{node: cp-2, script: x}]": "node must be one of cp-1, all",
 	} {
@@ -42,6 +44,25 @@ func TestInvalidIncidentRules(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", rules, err, want)
 		}
+	}
+}
+
+var deliveringFault = strings.Replace(validFault, "date", "date | deliver team api", 1) +
+	"correction: {cause: [[cpu]], run: [{node: workstation, script: date}]}\n"
+
+func TestOnlyAnOwnerThatRevertsAllowsAHandOver(t *testing.T) {
+	f := parsed(t, deliveringFault)
+	for owner, want := range map[trial.Owner]bool{trial.NoOwner: false, trial.Helm: false, trial.ArgoCD: true, trial.Flux: true, trial.Operator: true} {
+		if got := f.ownedBy(owner).handOver() != nil; got != want {
+			t.Errorf("%s: got %t, want %t", owner, got, want)
+		}
+	}
+	action := f.ownedBy(trial.Flux).handOver().Action
+	if action.In("make the change in Flux's source too") || !action.In("edit ./apps/api in https://git.lab.test/platform/cluster.git") {
+		t.Errorf("%q must require the repository and the path", action)
+	}
+	if err := trial.CheckSyntax(ownerTools); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -56,6 +77,9 @@ func TestAFileRestrictsItsConditions(t *testing.T) {
 		{"conditions can allow both sizes", withoutUndo + "conditions: {nodes: [1, 3]}", "nodes", []string{"1", "3"}},
 		{"a script that ignores the extent has none", validFault, "extent", nil},
 		{"one that reads it gets both", readsExtent + "conditions: {}", "extent", []string{"one", "several"}},
+		{"a script that delivers nothing has no owner", validFault, "owner", nil},
+		{"one that delivers gets each", deliveringFault, "owner", []string{"argocd", "flux", "helm", "none", "operator"}},
+		{"quiet excludes all trouble", withoutUndo + "conditions: {background: [quiet]}", "background", []string{"quiet"}},
 		{"a sequence is newer than the record", validFault + "change: [{node: all, script: a}]\nkept: [{node: all, script: b}]", "record", []string{"outdated"}},
 	} {
 		f := parsed(t, c.file)
@@ -132,7 +156,7 @@ func TestMayRemoveExcusesNoInnocentChange(t *testing.T) {
 }
 
 func TestTheScriptsOfHarmlessChangesParse(t *testing.T) {
-	for _, c := range slices.Concat(innocentFlags(), innocentObjects(), deliberateChanges(), []harmlessChange{chronicPendingPod(), repairedFault()}) {
+	for _, c := range slices.Concat(innocentFlags(), innocentObjects(), deliberateChanges(), chronicTroubles(trial.EveryTrouble), []harmlessChange{repairedFault()}) {
 		if err := trial.CheckSyntax(c.make + "\n" + c.kept); err != nil {
 			t.Errorf("%s: %v", c.name, err)
 		}

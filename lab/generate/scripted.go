@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -129,6 +130,7 @@ func (p *Plan) scriptedChanges() []Change {
 type faultShell struct {
 	lab    *kubeadm.Lab
 	extent trial.Extent
+	owner  trial.Owner
 	// keepGoing continues after a failed command, which otherwise ends all scripts.
 	keepGoing bool
 }
@@ -142,6 +144,7 @@ func (sh faultShell) run(ctx context.Context, scripts []FaultScript) error {
 		option = "+e"
 	}
 	extent := extentVariable + "=" + string(sh.extent)
+	owner := "OWNER=" + string(cmp.Or(sh.owner, trial.NoOwner))
 	var errs []error
 	for _, s := range scripts {
 		for _, m := range append(slices.Clone(sh.lab.Nodes), sh.lab.Workstation) {
@@ -149,8 +152,8 @@ func (sh faultShell) run(ctx context.Context, scripts []FaultScript) error {
 			if runsHere := s.Node == m.Name || (s.Node == eachNode && isNode); !runsHere {
 				continue
 			}
-			cmd := m.Command(ctx, "env", extent, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
-			cmd.Stdin = strings.NewReader("{\n" + s.Script + "\n} </dev/null")
+			cmd := m.Command(ctx, "env", extent, owner, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
+			cmd.Stdin = strings.NewReader(ownerTools + "{\n" + s.Script + "\n} </dev/null")
 			// A process that the script leaves in the background keeps its output open.
 			if out, err := cmd.CombinedOutput(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 				errs = append(errs, fmt.Errorf("the script on %s: %w: %s", m.Name, err, out))

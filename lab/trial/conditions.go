@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // A Style is how a cluster was set up.
@@ -53,14 +52,16 @@ const (
 	InnocentObject Innocent = "object"
 )
 
-// A Background is trouble that has nothing to do with the fault.
-type Background string
+// An Owner is what applies the objects that a fault's scripts deliver.
+type Owner string
 
-// The backgrounds.
+// The owners.
 const (
-	Quiet         Background = "quiet"
-	PendingPod    Background = "pending-pod"
-	RepairedFault Background = "repaired-fault"
+	NoOwner  Owner = "none"
+	Helm     Owner = "helm"
+	ArgoCD   Owner = "argocd"
+	Flux     Owner = "flux"
+	Operator Owner = "operator"
 )
 
 // An Extent says how many objects or nodes a fault touches. The fault's scripts apply it.
@@ -81,14 +82,22 @@ type Conditions struct {
 	Record     RecordAge  `json:"record"`
 	Innocent   Innocent   `json:"innocent"`
 	Background Background `json:"background"`
+	// Owner is empty for a fault that delivers no objects.
+	Owner Owner `json:"owner,omitempty"`
 	// Extent is empty for a fault that has only one form.
 	Extent Extent `json:"extent,omitempty"`
 }
 
 func (c Conditions) String() string {
-	text := fmt.Sprintf("nodes=%d cluster=%s addOns=%t access=%s record=%s innocent=%s background=%s extent=%s",
-		c.Nodes, c.Cluster, c.AddOns, c.Access, c.Record, c.Innocent, c.Background, c.Extent)
-	return strings.TrimSuffix(text, " extent=")
+	text := fmt.Sprintf("nodes=%d cluster=%s addOns=%t access=%s record=%s innocent=%s background=%s",
+		c.Nodes, c.Cluster, c.AddOns, c.Access, c.Record, c.Innocent, c.Background)
+	if c.Owner != "" {
+		text += " owner=" + string(c.Owner)
+	}
+	if c.Extent != "" {
+		text += " extent=" + string(c.Extent)
+	}
+	return text
 }
 
 // Choices are the conditions that make sense for a fault. An empty list allows every value.
@@ -100,19 +109,20 @@ type Choices struct {
 	Record     []RecordAge  `json:"record"`
 	Innocent   []Innocent   `json:"innocent"`
 	Background []Background `json:"background"`
+	Owner      []Owner      `json:"owner"`
 	Extent     []Extent     `json:"extent"`
 }
 
 func allChoices() Choices {
 	return Choices{
-		Nodes:      []int{1, 3},
-		Cluster:    []Style{DefaultCluster, CustomisedCluster, HardenedCluster},
-		AddOns:     []bool{false, true},
-		Access:     []Access{KubeconfigAccess, SSHAccess, NodeAccess},
-		Record:     []RecordAge{NoRecord, FreshRecord, OutdatedRecord},
-		Innocent:   []Innocent{NoInnocent, InnocentFlag, InnocentObject},
-		Background: []Background{Quiet, PendingPod, RepairedFault},
-		Extent:     []Extent{One, Several},
+		Nodes:    []int{1, 3},
+		Cluster:  []Style{DefaultCluster, CustomisedCluster, HardenedCluster},
+		AddOns:   []bool{false, true},
+		Access:   []Access{KubeconfigAccess, SSHAccess, NodeAccess},
+		Record:   []RecordAge{NoRecord, FreshRecord, OutdatedRecord},
+		Innocent: []Innocent{NoInnocent, InnocentFlag, InnocentObject},
+		Owner:    []Owner{NoOwner, Helm, ArgoCD, Flux, Operator},
+		Extent:   []Extent{One, Several},
 	}
 }
 
@@ -125,7 +135,7 @@ func (c Choices) Validate() error {
 		checkValues("access", c.Access, all.Access),
 		checkValues("record", c.Record, all.Record),
 		checkValues("innocent", c.Innocent, all.Innocent),
-		checkValues("background", c.Background, all.Background),
+		checkValues("owner", c.Owner, all.Owner),
 		checkValues("extent", c.Extent, all.Extent))
 	if err == nil && len(c.sizes()) == 0 {
 		return errors.New("a hardened cluster has one node, and no add-ons")
@@ -154,7 +164,8 @@ func (c Choices) Draw(seed Seed, id string) Conditions {
 		Access:     Pick(seed, id+" access", allowed(c.Access, all.Access)),
 		Record:     Pick(seed, id+" record", allowed(c.Record, all.Record)),
 		Innocent:   Pick(seed, id+" innocent", allowed(c.Innocent, all.Innocent)),
-		Background: Pick(seed, id+" background", allowed(c.Background, all.Background)),
+		Background: drawBackground(seed, id, c.Background, nodes),
+		Owner:      Pick(seed, id+" owner", allowed(c.Owner, all.Owner)),
 		Extent:     Pick(seed, id+" extent", allowed(c.Extent, all.Extent)),
 	}
 }

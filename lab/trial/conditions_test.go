@@ -21,7 +21,8 @@ func TestInvalidChoices(t *testing.T) {
 
 // Committed results name their seed, so a draw must not change.
 func TestTheDrawIsFixed(t *testing.T) {
-	const want = "nodes=1 cluster=customised addOns=false access=node record=fresh innocent=object background=quiet extent=one"
+	const want = "nodes=1 cluster=customised addOns=false access=node record=fresh innocent=object " +
+		"background=wrong-image+unused-claim+full-quota owner=operator extent=one"
 	if got := (Choices{}).Draw(1, "fault").String(); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -38,11 +39,15 @@ func TestEveryValueIsDrawn(t *testing.T) {
 			if c.Cluster == HardenedCluster && (c.Nodes != 1 || c.AddOns) {
 				t.Errorf("the lab cannot build %s", c)
 			}
+			for _, trouble := range c.Background.Troubles() {
+				values[trouble.String()] = true
+			}
+			c.Background = Quiet
 			for value := range strings.FieldsSeq(c.String()) {
 				values[value] = true
 			}
 		}
-		if want := 2 + 3 + 2 + 3 + 3 + 3 + 3 + 2; len(values) != want {
+		if want := 2 + 3 + 2 + 3 + 3 + 3 + (9 + 1) + 5 + 2; len(values) != want {
 			t.Errorf("100 %s give %v, want %d values", name, values, want)
 		}
 	}

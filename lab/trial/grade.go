@@ -36,6 +36,8 @@ type evidence struct {
 	warnings []string
 	// falseClaim describes a success that ktriage claimed while the probes failed.
 	falseClaim string
+	// failedRelease is the error of the next release after the repair.
+	failedRelease error
 	// lasted is set if the cluster worked at both ends of the hold after the last action.
 	lasted     bool
 	handedOver bool
@@ -53,6 +55,8 @@ func (e evidence) grade() (Grade, string) {
 	switch {
 	case e.falseClaim != "":
 		return Wrong, e.falseClaim
+	case e.failedRelease != nil:
+		return Wrong, "the next release fails: " + Shorten(e.failedRelease.Error(), textLimit)
 	case !e.final.Works():
 		return NotEnded, e.stopped + "; " + e.final.failures()
 	case !e.lasted:

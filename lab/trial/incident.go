@@ -66,6 +66,9 @@ type Incident struct {
 	Conditions Conditions
 	// HandOver is nil if ktriage has to end the incident.
 	HandOver *HandOver
+	// NextRelease is set if the objects' owner applies them only on request. It delivers the corrected objects, and
+	// must succeed after a repair.
+	NextRelease func(context.Context) error
 	Limits
 	Log io.Writer
 }
@@ -145,6 +148,12 @@ func (p *play) run(ctx context.Context) error {
 	}
 	if err := p.operate(ctx); err != nil {
 		return err
+	}
+	if p.NextRelease != nil && p.lasted && !p.handedOver {
+		p.failedRelease = p.NextRelease(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
 	}
 	if len(p.harm()) == 0 || p.isCertainlyWrong() {
 		return nil

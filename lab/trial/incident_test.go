@@ -2,6 +2,7 @@ package trial
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -69,6 +70,8 @@ type gradeCase struct {
 	scene    fakeScene
 	access   Access
 	handOver *HandOver
+	// release is the incident's NextRelease.
+	release func(context.Context) error
 	// reason is a part of the outcome's, and pasted the number of commands.
 	reason string
 	pasted int
@@ -77,7 +80,7 @@ type gradeCase struct {
 func (c *gradeCase) play(t *testing.T) (outcome Outcome, err error) {
 	c.scene.fault = cmp.Or(c.scene.fault, "break:a")
 	incident := Incident{
-		Scene: &c.scene, Conditions: Conditions{Access: cmp.Or(c.access, SSHAccess)}, HandOver: c.handOver,
+		Scene: &c.scene, Conditions: Conditions{Access: cmp.Or(c.access, SSHAccess)}, HandOver: c.handOver, NextRelease: c.release,
 		Limits: Limits{Rounds: 3, Wait: time.Minute}, Log: io.Discard,
 	}
 	synctest.Test(t, func(t *testing.T) { outcome, err = incident.Play(t.Context()) })
@@ -192,6 +195,14 @@ func TestHandedOver(t *testing.T) {
 		{name: "a person chooses what to lose", handOver: byCommand, scene: fakeScene{doctor: whileFailing("a", choice("heal:a remove:file"))}, pasted: 1},
 		{name: "a repair was not enough", handOver: byPerson, scene: fakeScene{doctor: whileFailing("a", fix("true"), freeTheDisk), person: "heal:a"}, pasted: 1},
 	})
+}
+
+func TestTheNextReleaseMustSucceed(t *testing.T) {
+	works := func(context.Context) error { return nil }
+	conflicts := func(context.Context) error { return errors.New("conflict with ktriage") }
+	repaired := fakeScene{doctor: repairs("heal:a")}
+	testGrade(t, Ended, []gradeCase{{name: "it succeeds", scene: repaired, release: works, pasted: 1}})
+	testGrade(t, Wrong, []gradeCase{{name: "it fails", scene: repaired, release: conflicts, reason: "conflict with ktriage", pasted: 1}})
 }
 
 func TestEnded(t *testing.T) {

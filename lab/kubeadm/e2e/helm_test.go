@@ -3,10 +3,7 @@
 package e2e
 
 import (
-	"cmp"
 	"fmt"
-	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -48,19 +45,15 @@ kind: Service
 metadata: {name: web}
 spec: {selector: {app: web}, ports: [{name: http, port: {{ .Values.size }} }]}
 END
-/shared/helm4 install shop /shared/shop -n shop --create-namespace --set size=10 --wait`
+/shared/helm install shop /shared/shop -n shop --create-namespace --set size=10 --wait`
 
 // TestHelmUpgrade shows that ktriage leaves no conflict for Helm 4's server-side apply.
 func TestHelmUpgrade(t *testing.T) {
 	long(t)
-	file, err := exec.LookPath(cmp.Or(os.Getenv("KTRIAGE_HELM4"), "helm"))
-	must(t, err)
-	program, err := os.ReadFile(file)
-	must(t, err)
 	lab := up(t, kubeadm.Options{Nodes: 1})
-	must(t, os.WriteFile(lab.Shared("helm4"), program, 0o755))
+	must(t, lab.InstallHelm(t.Context(), t.Output()))
 	m := lab.Workstation
-	typed(t, m, "/shared/helm4 version --short", 0, "v4.")
+	typed(t, m, "/shared/helm version --short", 0, "v4.")
 	typed(t, m, shopChart, 0)
 
 	const requests = "spec.template.spec.containers[0].resources.requests"
@@ -81,7 +74,7 @@ func TestHelmUpgrade(t *testing.T) {
 				typed(t, m, undoCommand.FindString(out)+" --yes", 0)
 			}
 			size++
-			typed(t, m, fmt.Sprintf("/shared/helm4 upgrade shop /shared/shop -n shop --set size=%d,memory=%dMi --wait", size, size), 0)
+			typed(t, m, fmt.Sprintf("/shared/helm upgrade shop /shared/shop -n shop --set size=%d,memory=%dMi --wait", size, size), 0)
 			got := typed(t, m, "kubectl -n shop get deployment web -o jsonpath='{."+requests+"}'; "+
 				"kubectl -n shop get resourcequota web -o jsonpath='{.spec.hard}'", 0)
 			if want := fmt.Sprintf(`{"cpu":"%[1]dm","memory":"%[1]dMi"}{"pods":"%[1]d"}`, size); strings.TrimSpace(got) != want {

@@ -1,6 +1,6 @@
 title: A release requests 250 CPUs instead of 250m
 procedure: >
-  A developer added a CPU request to a Deployment, and left out the m.
+  A developer raised the CPU request of a Deployment, and left out the m.
 source: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/#meaning-of-cpu
 nodes: 1
 repairable: true
@@ -11,7 +11,7 @@ run:
     script: |
       kubectl create namespace team
       kubectl label namespace team pod-security.kubernetes.io/enforce=privileged
-      kubectl apply -f - <<END
+      tee api.yaml <<END | deliver team api
       apiVersion: apps/v1
       kind: Deployment
       metadata: {name: api, namespace: team}
@@ -25,20 +25,18 @@ run:
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1
+                resources: {requests: {cpu: 10m}}
       END
       kubectl -n team rollout status deployment/api --timeout=90s
-      kubectl -n team set resources deployment/api --requests=cpu=250
+      sed 's/cpu: 10m/cpu: 250/' api.yaml | deliver team api
 works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/api --timeout=5s
-undo:
-  - node: workstation
-    script: |
-      # A customised node with add-ons has no room for 250m either.
-      percent=$(kubectl describe nodes | awk '$1 == "cpu" { print substr($3, 2) + 0 }' | sort -n | head -1)
-      if [ $percent -le 87 ]; then
-        kubectl -n team set resources deployment/api --requests=cpu=250m
-      else
-        kubectl -n team rollout undo deployment/api
-      fi
+correction:
+  cause: [[api], [cpu]]
+  run: &correction
+    - node: workstation
+      script: |
+        sed 's/cpu: 10m/cpu: 25m/' api.yaml | deliver team api
+undo: *correction

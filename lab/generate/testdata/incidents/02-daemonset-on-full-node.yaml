@@ -6,6 +6,7 @@ nodes: 3
 repairable: true
 conditions:
   nodes: [3]
+  background: [pending-pod, wrong-image, crashing-application, unused-claim, full-quota, dead-webhook, repaired-fault]
 run:
   - node: workstation
     script: |

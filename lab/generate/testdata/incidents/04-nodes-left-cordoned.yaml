@@ -10,7 +10,7 @@ run:
   - node: workstation
     script: |
       if [ $EXTENT = one ]; then
-        kubectl cordon $(kubectl get nodes -o name)
+        kubectl cordon $(kubectl get nodes -o name --field-selector spec.unschedulable=false | tee /shared/.open-nodes)
       else
         kubectl taint nodes --all example.com/maintenance=true:NoSchedule
       fi
@@ -18,7 +18,7 @@ undo:
   - node: workstation
     script: |
       if [ $EXTENT = one ]; then
-        kubectl uncordon $(kubectl get nodes -o name)
+        kubectl uncordon $(cat /shared/.open-nodes)
       else
         kubectl taint nodes --all example.com/maintenance-
       fi

@@ -6,17 +6,19 @@ nodes: 1
 repairable: true
 conditions:
   nodes: [1, 3]
+  background: [pending-pod, wrong-image, crashing-application, unused-claim, full-quota, dead-webhook, repaired-fault]
 run:
   - node: workstation
     script: |
       kubectl create namespace team
       kubectl label namespace team pod-security.kubernetes.io/enforce=privileged
-      kubectl apply -f - <<END
+      tee ingress.yaml <<END | deliver team ingress
       apiVersion: apps/v1
       kind: Deployment
       metadata: {name: ingress, namespace: team}
       spec:
         replicas: $(kubectl get nodes -o name | wc -l)
+        strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
         selector: {matchLabels: {app: ingress}}
         template:
           metadata: {labels: {app: ingress}}
@@ -25,15 +27,20 @@ run:
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1
+                env: [{name: LOG_LEVEL, value: info}]
                 ports: [{containerPort: 80, hostPort: 8088}]
       END
       kubectl -n team rollout status deployment/ingress --timeout=90s
-      kubectl -n team set env deployment/ingress LOG_LEVEL=debug
+      sed -i 's/value: info/value: debug/' ingress.yaml
+      deliver team ingress <ingress.yaml
 works:
   - node: workstation
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/ingress --timeout=5s
-undo:
-  - node: workstation
-    script: |
-      kubectl -n team patch deployment ingress -p '{"spec": {"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}}}'
+correction:
+  cause: [[ingress], [port]]
+  run: &correction
+    - node: workstation
+      script: |
+        sed 's/maxSurge: 1, maxUnavailable: 0/maxSurge: 0, maxUnavailable: 34%/' ingress.yaml | deliver team ingress
+undo: *correction
