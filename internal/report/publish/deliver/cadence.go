@@ -10,7 +10,9 @@ import (
 const (
 	// keptRuns gives three intervals. Their median is the schedule's, even after a pause or a manual run.
 	keptRuns = 4
-	day      = 24 * time.Hour
+	// shortestSchedule is that of a CronJob. Runs that follow each other faster are no reason to expect another as soon.
+	shortestSchedule = time.Minute
+	day              = 24 * time.Hour
 )
 
 // TrackMissedRuns follows [Track] in a series that is stored only in the cluster. A run that is locked out tells the webhook,
@@ -23,7 +25,7 @@ func TrackMissedRuns(r *report.Report) {
 	}
 	runs := t.Cadence.Runs
 	pauses := slices.DeleteFunc(slices.Clone(t.Cadence.Pauses), func(p report.Period) bool { return r.StartedAt.Sub(p.To) > 8*day })
-	if usual := usualInterval(runs); usual > 0 && r.StartedAt.Sub(runs[len(runs)-1]) > usual*3/2 {
+	if usual := usualInterval(runs); usual > 0 && r.StartedAt.Sub(runs[len(runs)-1]) > max(usual, shortestSchedule)*3/2 {
 		pause := report.Period{From: runs[len(runs)-1], To: r.StartedAt}
 		// The nights and weekends that a schedule leaves out come again at the same time of day.
 		isScheduled := slices.ContainsFunc(pauses, func(earlier report.Period) bool {

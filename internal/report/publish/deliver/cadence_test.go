@@ -17,6 +17,7 @@ func TestTheFirstRunAfterMissedOnesSaysThatReportsHaveResumed(t *testing.T) {
 	}{
 		"late starts":         {time.Minute, []int{0, 15, 33, 45, 62, 75}, nil},
 		"a manual run":        {time.Minute, []int{0, 15, 30, 32, 45, 60, 75}, nil},
+		"a few runs by hand":  {time.Second, []int{0, 2, 4, 20, 70}, nil},
 		"one missed run":      {time.Minute, []int{0, 15, 45, 60, 75}, []int{45}},
 		"locked out twice":    {time.Minute, []int{0, 15, 30, 45, 120, 195, 210}, []int{120, 195}},
 		"only in the morning": {time.Hour, []int{8, 9, 10, 11, 32, 33, 34, 35, 56, 57, 58, 59, 82}, []int{32, 82}},
