@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -127,9 +128,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings"}, path.Base(at)),
 		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "scanreports", "persistentvolumeclaims", "replicationcontrollers", "namespaces"}, path.Base(at)):
 		var items []document
-		for key, o := range s.objects {
+		for _, key := range slices.Sorted(maps.Keys(s.objects)) {
 			if path.Dir(key) == at || strings.Replace(path.Dir(key), "/namespaces/shop", "", 1) == at {
-				items = append(items, o)
+				items = append(items, s.objects[key])
 			}
 		}
 		out = document{"items": items}
