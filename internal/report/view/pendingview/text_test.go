@@ -114,8 +114,8 @@ func TestManyPodsAreFewLines(t *testing.T) {
 	}
 	want := `WAITING  900 pods are Pending, for 3 reasons
 
-300 pods are unschedulable (for up to 14m 58s). 50 of 50 nodes didn't match node selector disk=nvme. This affects Deployment ns-0/web-1 and 209 more.
 300 pods are unschedulable (for up to 14m 57s). All 50 nodes have insufficient cpu. This affects Deployment ns-0/web-0 and 209 more.
+300 pods are unschedulable (for up to 14m 58s). 50 of 50 nodes didn't match node selector disk=nvme. This affects Deployment ns-0/web-1 and 209 more.
 300 pods are held by a scheduling gate (for up to 14m 59s). Scheduling does not begin until a controller removes the gate example.com/quota. This affects Deployment ns-0/web-14 and 209 more.
 `
 	var s layout.Screen
