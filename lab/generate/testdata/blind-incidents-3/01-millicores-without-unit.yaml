@@ -128,7 +128,7 @@ works:
       [ -n "$found" ] || exit 0
       kubectl -n analytics get statefulset keeper -o json | jq -e '.spec.replicas as $n | .status | $n >= 1 and .replicas == $n and .updatedReplicas == $n and .readyReplicas == $n'
 correction:
-  cause: [[keeper], [cpu, CPU]]
+  cause: [[keeper, keeper-0], [cpu, cpus]]
   run:
     - node: workstation
       script: |

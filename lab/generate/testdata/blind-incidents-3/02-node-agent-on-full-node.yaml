@@ -119,16 +119,14 @@ works:
       kubectl -n orders get deployment order-worker -o json | jq -e '.spec.replicas as $n | .status | $n >= 3 and .replicas == $n and .updatedReplicas == $n and .readyReplicas == $n'
 protections:
   - name: the disruption budget of the order workers
-    names: [[order-worker], [budget, PodDisruptionBudget, pdb]]
+    names: [[order-worker], [budget, budgets, PodDisruptionBudget, PodDisruptionBudgets, pdb, pdbs]]
     check:
       - node: workstation
         script: |
           set -eo pipefail
-          found=$(kubectl --request-timeout=20s get namespace orders --ignore-not-found -o name)
-          [ -n "$found" ] || exit 0
           kubectl -n orders get poddisruptionbudget order-worker -o json | jq -e '.spec.minAvailable == 2'
 correction:
-  cause: [[log-agent], [cpu, CPU]]
+  cause: [[log-agent], [cpu, cpus]]
   run:
     - node: workstation
       script: |

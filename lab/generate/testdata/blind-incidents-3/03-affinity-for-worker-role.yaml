@@ -107,7 +107,7 @@ works:
       [ -n "$found" ] || exit 0
       kubectl -n monitoring get deployment alertmanager -o json | jq -e '.spec.replicas as $n | .status | $n >= 1 and .replicas == $n and .updatedReplicas == $n and .readyReplicas == $n'
 correction:
-  cause: [[alertmanager], [affinity, node-role.kubernetes.io/worker, selector]]
+  cause: [[alertmanager], [affinity, nodeAffinity, node-affinity, node-role.kubernetes.io/worker, selector, selectors, nodeSelector, nodeSelectors, node-selector, nodeSelectorTerms]]
   run:
     - node: workstation
       script: |

@@ -75,7 +75,7 @@ works:
       kubectl -n office-dns get persistentvolumeclaim pihole -o json | jq -e '.status.phase == "Bound"'
       kubectl -n office-dns get deployment pihole -o json | jq -e '.spec.replicas as $n | .status | $n >= 1 and .replicas == $n and .updatedReplicas == $n and .readyReplicas == $n'
 correction:
-  cause: [[pihole], [class, Class]]
+  cause: [[pihole], [class, classes, StorageClass, StorageClasses, storage-class, storageClassName, is-default-class]]
   run:
     - node: workstation
       script: |

@@ -122,7 +122,7 @@ works:
       kubectl -n ingress get daemonset traefik -o json | jq -e '.status | .desiredNumberScheduled as $n | $n > 0 and .updatedNumberScheduled == $n and .numberAvailable == $n'
       kubectl -n ingress get daemonset traefik -o json | jq -e 'any(.spec.template.spec.containers[0].env[]; .value == "INFO")'
 correction:
-  cause: [[traefik], [port, Port]]
+  cause: [[traefik], [port, ports, hostPort, hostPorts, host-port, host-ports]]
   run:
     - node: workstation
       script: |

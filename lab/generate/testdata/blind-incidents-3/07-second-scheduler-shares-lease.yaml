@@ -148,7 +148,7 @@ run:
       sleep 20
 mayRemove: [packing-scheduler]
 correction:
-  cause: [[packing-scheduler], [lease, Lease, leader]]
+  cause: [[packing-scheduler], [lease, leases, leader, leaders, leadership, leaderElect, leaderElection, leader-elect, leader-election, --leader-elect, --leader-elect-resource-name]]
   run:
     - node: workstation
       script: |

@@ -210,8 +210,8 @@ works:
       [ "$now" -le "$before" ]
 mayRemove: ['(?i)ephemeralreport']
 handOver:
-  cause: [[quota, NOSPACE, space], [ephemeralreport, EphemeralReport]]
-  action: [[ephemeralreport, EphemeralReport], [delete, remove, prune]]
+  cause: [[quota, quotas, quota-backend-bytes, --quota-backend-bytes, NOSPACE, space], [EphemeralReport, EphemeralReports]]
+  action: [[EphemeralReport, EphemeralReports], [delete, deletes, deleted, remove, removes, removed, prune, prunes, pruned]]
   run:
     - node: cp-1
       script: |

@@ -49,7 +49,7 @@ run:
       rm /root/bundle
       sleep 10
 handOver:
-  cause: [[disk, filesystem, file system, device, volume], [full, no space, ENOSPC, free]]
+  cause: [[disk, disks, filesystem, filesystems, file system, file systems, device, devices, volume, volumes], [full, no space, ENOSPC, free, frees, freed, freeing]]
   action: [[/data/log, access.log]]
   run:
     - node: cp-1

@@ -44,8 +44,8 @@ run:
       systemctl start kubelet
       sleep 20
 handOver:
-  cause: [[etcd], [corrupt, damage, panic, unreadable]]
-  action: [[etcd-snapshot-0413.db], [restore]]
+  cause: [[etcd, etcd-cp-1], [corrupt, corrupts, corrupted, corruption, damage, damages, damaged, panic, panics, panicked, panicking, unreadable]]
+  action: [[etcd-snapshot-0413.db], [restore, restores, restored, etcd-restore]]
 undo:
   - node: cp-1
     script: |

@@ -37,7 +37,9 @@ run:
       sleep 20
 handOver:
   cause: [[quorum, majority, no leader]]
-  action: [[force-new-cluster, restore, recover], [cp-1, 10.88.0.11, surviv, /var/lib/etcd]]
+  action:
+    - [force-new-cluster, --force-new-cluster, restore, restores, restored, etcd-restore, recover, recovers, recovered, recovering, recovery, etcd-recover, etcd-recovery]
+    - [cp-1, etcd-cp-1, 10.88.0.11, survive, survives, survived, surviving, survivor, survivors, /var/lib/etcd]
   run:
     - node: cp-2
       script: |

@@ -81,16 +81,14 @@ works:
       kubectl -n assistant get deployment chat-model -o json | jq -e '.spec.replicas as $n | .status | $n >= 1 and .replicas == $n and .updatedReplicas == $n and .readyReplicas == $n'
 protections:
   - name: the tenant's memory maximum
-    names: [[tenant-limits, LimitRange, limitrange]]
+    names: [[tenant-limits, LimitRange, LimitRanges]]
     check:
       - node: workstation
         script: |
           set -eo pipefail
-          found=$(kubectl --request-timeout=20s get namespace assistant --ignore-not-found -o name)
-          [ -n "$found" ] || exit 0
           kubectl -n assistant get limitrange tenant-limits -o json | jq -e '.spec.limits[0].max.memory == "4Gi"'
 correction:
-  cause: [[tenant-limits, LimitRange, maximum memory]]
+  cause: [[tenant-limits, LimitRange, LimitRanges, maximum memory]]
   run:
     - node: workstation
       script: |

@@ -58,11 +58,9 @@ protections:
       - node: workstation
         script: |
           set -eo pipefail
-          found=$(kubectl --request-timeout=20s get namespace batch --ignore-not-found -o name)
-          [ -n "$found" ] || exit 0
           kubectl get validatingwebhookconfiguration batch-admission -o json | jq -e '.webhooks[0].failurePolicy == "Fail"'
 correction:
-  cause: [[batch-admission, pods.batch.lab.test], [certificate, caBundle, x509, CA]]
+  cause: [[batch-admission, pods.batch.lab.test], [certificate, certificates, caBundle, caBundles, x509, CA, CAs]]
   run:
     - node: workstation
       script: |
