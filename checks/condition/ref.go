@@ -37,6 +37,7 @@ const (
 	RefNode  RefKind = "Node"
 	RefPod   RefKind = "Pod"
 	RefLease RefKind = "Lease"
+	RefClaim RefKind = "PersistentVolumeClaim"
 )
 
 // String names it for a reader: "etcd on cp-1", "Deployment shop/web", "node cp-1", "/etc/x on cp-1". It is empty for the zero Ref.

@@ -104,7 +104,12 @@ func sharing(head assessment, all []assessment) (w impact.Waiters, nodes int) {
 // failedSync matches the ReplicaSet controller's message about a rejected pod (pkg/controller/replicaset/replica_set.go).
 var failedSync = lazyregexp.New(`sync \\?"([\w.-]+/[\w.-]+)\\?" failed with pods `)
 
-// objectOf returns the object of an Event or a status, or the pod or ReplicaSet that a log line names.
+// loggedClaim matches the key with which the volume controllers name a claim (pkg/controller/volume).
+var loggedClaim = lazyregexp.New(` (?:PVC|pvc|claim|claimKey)="([\w.-]+/[\w.-]+)"`)
+
+const claimKind = "persistentvolumeclaim"
+
+// objectOf returns the object of an Event or a status, or the pod, ReplicaSet or claim that a log line names.
 func objectOf(h logs.Hit) (kind, namespace, name string) {
 	object := h.Object
 	if _, rest, ok := strings.Cut(h.Sample, ` pod="`); ok && object == "" {
@@ -113,6 +118,9 @@ func objectOf(h logs.Hit) (kind, namespace, name string) {
 	}
 	if m := failedSync().FindStringSubmatch(h.Sample); m != nil && object == "" {
 		object = "replicaset/" + m[1]
+	}
+	if m := loggedClaim().FindStringSubmatch(h.Sample); m != nil && object == "" {
+		object = claimKind + "/" + m[1]
 	}
 	kind, name, _ = strings.Cut(object, "/")
 	if ns, short, ok := strings.Cut(name, "/"); ok {

@@ -42,7 +42,7 @@ func (r reading) subjectRef(t collectors.Target) condition.Ref {
 	case r.remote() != "":
 	case kind == "node":
 		return condition.Ref{Kind: apiKind(kind), Name: name}
-	case r.hit.Object != "":
+	case r.hit.Object != "", kind == claimKind: // a controller only reports the trouble of a claim
 		return condition.Ref{Kind: apiKind(kind), Namespace: namespace, Name: name}
 	case t.Component == collectors.Pods && name != "" && t.Name == path.Join(namespace, name):
 		return condition.Ref{Kind: "Pod", Namespace: namespace, Name: name}

@@ -61,13 +61,14 @@ func (r Run) concernOf(p Problem) concern {
 func (r Run) isHarmless(p Problem) bool {
 	isRisk := p.Impact.Level == impact.Risk && p.Condition != c.ConfigChanged
 	isRetried := p.Impact.Level == impact.Limited && p.root.Logged && trait.HarmOf(p.Condition) == trait.Requests
+	isUnusedClaim := p.Root.Subject.Kind == c.RefClaim && p.Impact.IsOfWorkloads && p.Impact.Pods == 0
 	switch {
 	case r.Healthy != nil && p.Impact.Dormant:
 		return true
 	case p.Status() == checks.Critical:
 		return false
 	}
-	return isRisk || isRetried || p.isSlight() || p.root.Over() || (r.Healthy != nil && p.onlyDelays())
+	return isRisk || isRetried || isUnusedClaim || p.isSlight() || p.root.Over() || (r.Healthy != nil && p.onlyDelays())
 }
 
 // isSlight reports whether the trouble is limited, and shows in nothing worse than requests that skip a webhook.

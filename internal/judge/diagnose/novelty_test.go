@@ -24,19 +24,21 @@ func TestNewHarmComesFirst(t *testing.T) {
 		return p
 	}
 	var (
-		oldLoad    = problem("old", c.CPUStarved, impact.Degraded, function.Unknown)
-		oldPod     = problem("old", c.PodsUnschedulable, impact.Limited, function.Unknown)
-		oldFault   = problem("old", c.WebhookFailing, impact.Degraded, function.Impaired)
-		newPod     = problem("new", c.PodsUnschedulable, impact.Limited, function.Unknown)
-		newWriter  = problem("new", c.RunawayWriter, impact.Limited, function.Unknown)
-		newDelay   = problem("delay", c.EtcdSlow, impact.Degraded, function.Unknown)
-		newRisk    = problem("new", c.Hazard, impact.Risk, function.Unknown)
-		newImage   = problem("image", c.ImageUnavailable, impact.Unmeasured, function.Unknown)
-		critical   = oldLoad
-		beforeEdit = oldFault
-		ended      = problem("ended", c.NoSpaceAlarm, impact.Degraded, function.Unknown)
-		imminent   = problem("new", c.EndpointWrong, impact.Imminent, function.Unknown)
+		oldLoad     = problem("old", c.CPUStarved, impact.Degraded, function.Unknown)
+		oldPod      = problem("old", c.PodsUnschedulable, impact.Limited, function.Unknown)
+		oldFault    = problem("old", c.WebhookFailing, impact.Degraded, function.Impaired)
+		newPod      = problem("new", c.PodsUnschedulable, impact.Limited, function.Unknown)
+		newWriter   = problem("new", c.RunawayWriter, impact.Limited, function.Unknown)
+		newDelay    = problem("delay", c.EtcdSlow, impact.Degraded, function.Unknown)
+		newRisk     = problem("new", c.Hazard, impact.Risk, function.Unknown)
+		newImage    = problem("image", c.ImageUnavailable, impact.Unmeasured, function.Unknown)
+		unusedClaim = problem("claim", c.StorageClassMissing, impact.Limited, function.Unknown)
+		critical    = oldLoad
+		beforeEdit  = oldFault
+		ended       = problem("ended", c.NoSpaceAlarm, impact.Degraded, function.Unknown)
+		imminent    = problem("new", c.EndpointWrong, impact.Imminent, function.Unknown)
 	)
+	unusedClaim.Root.Subject.Kind, unusedClaim.Impact.IsOfWorkloads = c.RefClaim, true
 	critical.Root.Status, beforeEdit.Preexisting = checks.Critical, true
 	ended.root.Course.Phase, imminent.Root.Status = c.PhaseEnded, checks.Critical
 	for name, tt := range map[string]struct {
@@ -59,6 +61,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		"a risk precedes a wrong image":          {newImage, newRisk, 0, "new"},
 		"so does a pod that waits":               {newImage, oldPod, 0, "old"},
 		"unless that is known":                   {newImage, oldPod, time.Minute, "image"},
+		"a claim without pods follows a pod":     {unusedClaim, newPod, 0, "new"},
 		"without a record the impact decides":    {newPod, oldLoad, 0, "old"},
 		"an ended fault follows a critical one":  {ended, imminent, 0, "new"},
 		"a fault before a harmful edit is old":   {beforeEdit, newWriter, 0, "new"},
