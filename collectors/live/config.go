@@ -94,12 +94,14 @@ type EtcdFlags struct {
 // The defaults. Five seconds is what a control plane that works needs by a
 // factor of a hundred; eight requests at a time are fewer than one kubelet
 // restart causes; 20 a second is less than half of what kubectl allows itself.
+// DefaultQPS is the rate of requests, unless [Config] sets one.
+const DefaultQPS = 20
+
 const (
 	defaultRequestTimeout = 5 * time.Second
 	defaultBusyTimeout    = 15 * time.Second
 	defaultBodyTimeout    = 30 * time.Second
 	defaultMaxInFlight    = 8
-	defaultQPS            = 20
 	defaultBurst          = 20
 	burstSeconds          = 3 // the requests behind the first findings should not wait for the rate limit
 )
@@ -132,8 +134,8 @@ func (c Config) withDefaults() Config {
 	c.MinQueueWait = cmp.Or(c.MinQueueWait, c.RequestTimeout)
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, defaultBodyTimeout)
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, defaultMaxInFlight)
-	c.QPS = cmp.Or(c.QPS, defaultQPS)
-	c.Burst = cmp.Or(c.Burst, max(defaultBurst, int(min(c.QPS, defaultQPS)*burstSeconds)))
+	c.QPS = cmp.Or(c.QPS, DefaultQPS)
+	c.Burst = cmp.Or(c.Burst, max(defaultBurst, int(min(c.QPS, DefaultQPS)*burstSeconds)))
 	c.Version = cmp.Or(c.Version, "dev")
 	if c.Getenv == nil {
 		c.Getenv = os.Getenv

@@ -19,7 +19,7 @@ const (
 
 // ping answers [collectors.Ping]. It sends one request at a time, and ends with the window.
 func (s *Source) ping(ctx context.Context, a attempt) (*collectors.Reply, *collectors.Gap) {
-	if a.After < pingSpan || s.config.Budget != (Budget{}) || s.config.QPS < defaultQPS {
+	if a.After < pingSpan || s.config.Budget != (Budget{}) || s.config.QPS < DefaultQPS {
 		return nil, collectors.Gapf(collectors.OutOfScope, "%s: not timed in a run with a short window, a budget or a lowered request rate", a.way)
 	}
 	end := s.looks.windowEnd(a.After)

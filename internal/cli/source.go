@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/run"
@@ -94,7 +95,7 @@ func (f *sourceFlags) addReach(fs *pflag.FlagSet) {
 	fs.StringVar(&f.NodeName, "node-name", "", "name of the `node` that ktriage runs on, whose components it then contacts directly (env NODE_NAME)")
 	fs.Var(accountValue{&f.MetricsAccount}, "metrics-service-account", "read the scheduler's and controller manager's metrics with a short-lived token of the ServiceAccount `[NAMESPACE/]NAME`")
 	fs.BoolVar(&f.ForwardToken, "forward-token", false, "send the kubeconfig's own token to those components, although their certificates cannot be verified; --metrics-service-account overrides it")
-	fs.Float64Var(&f.QPS, "max-qps", 20, "maximum requests per second")
+	fs.Float64Var(&f.QPS, "max-qps", live.DefaultQPS, "maximum requests per second")
 	fs.IntVar(&f.MaxInFlight, "max-in-flight", 8, "maximum concurrent requests")
 	fs.Var(&budgetValue{to: &f.Budget}, "budget", "total limits, such as requests=200,bytes=50Mi,seconds=20; the lowest-priority requests are skipped and their checks report unknown")
 }

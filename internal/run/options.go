@@ -37,7 +37,8 @@ type Options struct {
 	QPS         float64
 	MaxInFlight int
 	Budget      live.Budget
-	// MinQueueWait is that of [live.Config].
+	// Burst and MinQueueWait are those of [live.Config].
+	Burst        int
 	MinQueueWait time.Duration
 
 	Logs       bool

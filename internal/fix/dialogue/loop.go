@@ -116,7 +116,7 @@ func (l *Loop) see(ctx context.Context, view run.DoctorOptions) (*report.Report,
 	if l.latest == nil {
 		l.diagnosedCluster = l.Cluster()
 	}
-	rep, err := l.Diagnose(ctx, view)
+	rep, err := l.Diagnose(ctx, paced(view))
 	if now := l.Cluster(); now != l.diagnosedCluster {
 		return nil, fmt.Errorf("%s is selected now, in place of %s", now, l.diagnosedCluster)
 	}
