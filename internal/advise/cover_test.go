@@ -188,3 +188,29 @@ func TestALeftoverIsDeletedOnACondition(t *testing.T) {
 		t.Errorf("got %q for a configuration that Argo CD manages", got)
 	}
 }
+
+func TestMissingDefaultBindingsComeBeforeAHarmlessWebhook(t *testing.T) {
+	const admission = "-- list kube:/apis/admissionregistration.k8s.io/v1/"
+	bindings := clusterWithout(func(name string) bool { return name == "system:controller:job-controller" })
+	for name, webhook := range map[string]string{
+		"fails open": strings.Replace(configuration("validate", "gate"), "failurePolicy: Fail", "failurePolicy: Ignore", 1),
+		"is opt-in":  strings.Replace(configuration("validate", "gate"), "objectSelector: {}", "objectSelector: {matchLabels: {inject: enabled}}", 1),
+	} {
+		dead := admission + "mutatingwebhookconfigurations --\n" + admission + "validatingwebhookconfigurations --\n" + webhook +
+			"-- list kube:/apis/apiextensions.k8s.io/v1/customresourcedefinitions --\n" +
+			"-- list kube:/api/v1/namespaces/addon/services?fieldSelector=metadata.name%3Dgate --\n" +
+			"-- list kube:/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io%2Fservice-name+in+%28gate%29 --\n" +
+			"-- list kube:/api/v1/namespaces --\nmetadata: {name: kube-system}\n---\nmetadata: {name: shop}\n"
+		findings := slices.Concat(
+			checktest.Findings(t, "base: kubeadm3\n"+dead, webhooks.BackendMissing),
+			checktest.Findings(t, "base: kubeadm3\n"+bindings, setup.RBACDefaults),
+		)
+		var got []checks.ID
+		for _, problem := range new(diagnose.Run).Diagnose(findings).Problems {
+			got = append(got, problem.Root.Check)
+		}
+		if want := []checks.ID{setup.RBACDefaults.ID, webhooks.BackendMissing.ID}; !slices.Equal(got, want) {
+			t.Errorf("a webhook that %s: got the problems %q, want %q", name, got, want)
+		}
+	}
+}

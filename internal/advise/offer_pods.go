@@ -43,13 +43,7 @@ func (Run) offerPodStart(f checks.Finding, o offer) offer {
 	if !found {
 		return o
 	}
-	var steps []checks.Remedy
-	if waiting.NeedReopening {
-		steps, _ = waiting.Group.Reopening()
-	} else {
-		steps = waiting.Group.Steps()
-	}
-	steps = redact.Value(steps)
+	steps := redact.Value(waiting.Group.Steps())
 	repairsByCommand := func(r checks.Remedy) bool { return isRepairRemedy(r) && (r.Action != nil || r.Command != "") }
 	if waiting.WaitForClaim && f.Observation.Logged && !slices.ContainsFunc(steps, repairsByCommand) {
 		return o // the catalogue's advice is the more exact

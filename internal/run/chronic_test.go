@@ -141,15 +141,16 @@ func TestTheExampleOfAMissingLabelHasNoOtherObstacle(t *testing.T) {
 	}
 }
 
-func TestAQuotaIsNotRaisedForAChronicWorkload(t *testing.T) {
-	rejected := func(name, request string, ago time.Duration) string {
-		return fmt.Sprintf(`metadata: {name: %[1]s-1, namespace: shop, generation: 1, ownerReferences: [{kind: Deployment, name: %[1]s, controller: true}]}
+func rejectedByQuota(name, request string, ago time.Duration) string {
+	return fmt.Sprintf(`metadata: {name: %[1]s-1, namespace: shop, generation: 1, ownerReferences: [{kind: Deployment, name: %[1]s, controller: true}]}
 spec: {replicas: 1, template: {spec: {containers: [{name: app}]}}}
 status: {observedGeneration: 1, conditions: [{type: ReplicaFailure, status: "True", reason: FailedCreate, lastTransitionTime: %[3]q,
   message: 'pods "%[1]s-1-x" is forbidden: exceeded quota: small, requested: requests.memory=%[2]s, used: requests.memory=4Gi, limited: requests.memory=4Gi'}]}
 `, name, request, stampAgo(ago))
-	}
-	cluster := clusterOf(twoWorkers()) + `-- list kube:/api/v1/resourcequotas --
+}
+
+// fullQuota ends with the list of ReplicaSets.
+var fullQuota = clusterOf(twoWorkers()) + `-- list kube:/api/v1/resourcequotas --
 metadata: {name: small, namespace: shop}
 spec: {hard: {requests.memory: 4Gi}}
 status: {hard: {requests.memory: 4Gi}, used: {requests.memory: 4Gi}}
@@ -159,12 +160,14 @@ status: {hard: {requests.memory: 4Gi}, used: {requests.memory: 4Gi}}
 -- list kube:/apis/batch/v1/jobs --
 -- list kube:/apis/apps/v1/replicasets --
 `
+
+func TestAQuotaIsNotRaisedForAChronicWorkload(t *testing.T) {
 	for _, tc := range []struct{ old, fresh, want string }{
-		{rejected("trainer", "4Ti", aMonth), rejected("web", "1Gi", 3*time.Minute), "5Gi"},
-		{rejected("api", "1Gi", 20*time.Hour), rejected("web", "1Gi", 3*time.Minute) + "---\n" + rejected("trainer", "4Ti", 40*time.Hour), "6Gi"},
-		{rejected("api", "1Gi", 25*time.Hour), rejected("web", "1Gi", 23*time.Hour), "6Gi"},
+		{rejectedByQuota("trainer", "4Ti", aMonth), rejectedByQuota("web", "1Gi", 3*time.Minute), "5Gi"},
+		{rejectedByQuota("api", "1Gi", 20*time.Hour), rejectedByQuota("web", "1Gi", 3*time.Minute) + "---\n" + rejectedByQuota("trainer", "4Ti", 40*time.Hour), "6Gi"},
+		{rejectedByQuota("api", "1Gi", 25*time.Hour), rejectedByQuota("web", "1Gi", 23*time.Hour), "6Gi"},
 	} {
-		got := firstRepair(t, cluster+tc.old+"---\n"+tc.fresh, controllers.FailedCreate)
+		got := firstRepair(t, fullQuota+tc.old+"---\n"+tc.fresh, controllers.FailedCreate)
 		if want := `fix object resourcequota/small -n shop --set spec.hard["requests.memory"]=` + tc.want; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

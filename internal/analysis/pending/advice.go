@@ -160,8 +160,7 @@ func (g *grouper) advice(x Group, s subject) []Change {
 		case ok:
 			c = opened
 		default:
-			x.nodeEditor = g.nodeEditor()
-			c = reasonAdvice(x, s)
+			c = reasonAdvice(x, s, g.nodeEditor())
 		}
 	default:
 		return nil

@@ -52,8 +52,12 @@ type Change struct {
 	// isChoice says that a report offers it beside the group's first change.
 	isChoice bool
 
-	// further are the same change for other workloads.
+	// further complete it: the same change for other workloads, or the removal of the taints that came with a cordon.
 	further []Change
+	// frees are the workloads that it gets running. It is empty if that is unproved, or if the summary names the only one.
+	frees []Workload
+	// leavesObstacle says that something else would still keep the pod off the nodes.
+	leavesObstacle bool
 
 	restores      bool // it undoes what closed a node that is meant for the pod
 	keepsRollout  bool // it is better than taking back the rollout that brought the obstacle
@@ -191,7 +195,7 @@ func (c Change) remedies() []checks.Remedy {
 		parts = make([]checks.Remedy, 1)
 	}
 	first := &parts[0]
-	first.Title, first.If, first.Unless, first.Cost = c.Summary, c.If, c.Unless, c.Cost
+	first.Title, first.If, first.Unless, first.Cost = c.Summary+c.freedClause(), c.If, c.Unless, c.Cost
 	if note := c.target.owner.Note(); note != "" && !slices.ContainsFunc(parts, func(r checks.Remedy) bool { return r.Action != nil }) {
 		first.Title += "; " + note
 	}

@@ -15,7 +15,7 @@ import (
 // A taint that a running workload names in a toleration only reserves its nodes.
 func IsClosedToAll(world placement.World) bool {
 	nodes := workersAmong(world.SeenNodes)
-	tolerated := toleratedKeys(world)
+	tolerated := toleratedKeys(world, func(pod *corev1.Pod) bool { return pod.Spec.NodeName != "" })
 	_, arePodsUnread := world.Unread[fit.Pods]
 	closes := func(t corev1.Taint) bool {
 		isTemporary := kube.IsManagedTaint(t.Key) || kube.IsAutoscalerTaint(t.Key)
@@ -39,9 +39,9 @@ func workersAmong(nodes []*corev1.Node) []*corev1.Node {
 	return workers
 }
 
-// toleratedKeys returns the taints that the running pods name in their tolerations. Node agents tolerate every taint that
+// toleratedKeys returns the taints that some pods name in their tolerations. Node agents tolerate every taint that
 // they know of, so they do not count.
-func toleratedKeys(world placement.World) map[string]bool {
+func toleratedKeys(world placement.World, counts func(*corev1.Pod) bool) map[string]bool {
 	keys := map[string]bool{}
 	add := func(pod *corev1.Pod) {
 		if !isNodeAgent(pod) {
@@ -51,7 +51,7 @@ func toleratedKeys(world placement.World) map[string]bool {
 		}
 	}
 	for _, pod := range world.Pods {
-		if pod.Spec.NodeName != "" {
+		if counts(pod) {
 			add(pod)
 		}
 	}
@@ -61,11 +61,9 @@ func toleratedKeys(world placement.World) map[string]bool {
 	return keys
 }
 
-// isTolerated reports whether a workload names a taint in a toleration. After a drain, the pods that do are Pending.
-func (g *grouper) isTolerated(key string) bool {
-	return toleratedKeys(*g.in.World)[key] || slices.ContainsFunc(g.in.World.Pods, func(pod *corev1.Pod) bool {
-		return !isNodeAgent(pod) && slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == key })
-	})
+// findTolerated returns the taints that any workload names in a toleration. After a drain, the pods that do are Pending.
+func (g *grouper) findTolerated() map[string]bool {
+	return toleratedKeys(*g.in.World, func(*corev1.Pod) bool { return true })
 }
 
 func isNodeAgent(pod *corev1.Pod) bool {

@@ -121,7 +121,7 @@ func (g *grouper) inCluster(s subject, e fit.Edit) (c Change) {
 		c.Cost = effect.Cost{Undo: "create the rule again", GivesUp: "the taint on every device that the rule selects"}
 		return c.after("show the rule, and keep the output", sh("kubectl get devicetaintrule %s -o yaml", name))
 	case fit.AddLabel:
-		return g.label(s, e)
+		return g.nodeEditor().label("", e.Labels, name).unless(labelRemoved)
 	case fit.FreePort, fit.FreeVolume, fit.EvictPods, fit.FreeDevices:
 		return g.free(e)
 	case fit.CreateClaim, fit.CreateClass, fit.CreateVolume, fit.ReplaceClaim:

@@ -184,7 +184,7 @@ func TestAdviceFromAMessage(t *testing.T) {
 		x.pod.Name = "web-1"
 		x.pod.Said = pods.ParseMessage("0/3 nodes are available: " + reasons + ".")
 		new(grouper).byMessage(&x, x.pod)
-		if got := reasonAdvice(x, subject{ns: "shop", name: "web-1"}).Summary; !strings.HasPrefix(got, want) {
+		if got := reasonAdvice(x, subject{ns: "shop", name: "web-1"}, nodeEditor{}).Summary; !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got %q, want %q", reasons, got, want)
 		}
 	}

@@ -100,7 +100,7 @@ func notCreated(in Input, example string) []Group {
 	var out []Group
 	for _, key := range slices.Sorted(maps.Keys(by)) {
 		// What was said last is nearest to the present.
-		x, r := by[key], slices.MaxFunc(of[key], func(a, b refusal) int { return a.last.Compare(b.last) })
+		x, r := by[key], slices.MaxFunc(withoutMisfits(of[key]), func(a, b refusal) int { return a.last.Compare(b.last) })
 		if i := slices.IndexFunc(of[key], func(r refusal) bool { return r.ID() == example }); i >= 0 {
 			r = of[key][i]
 		}
@@ -113,12 +113,37 @@ func notCreated(in Input, example string) []Group {
 		if !r.last.IsZero() {
 			x.SaidAgo = spanOf(in.Shortage.At.Sub(r.last))
 		}
-		x.Changes, x.refused, x.alike = r.advise(x, in, of[key]), &r, of[key]
+		x.refused, x.alike = &r, withoutMisfits(of[key])
+		x.Changes = r.advise(x, in, x.alike)
 		x.Changes = x.Weigh(unread)
 		out = append(out, *x)
 	}
 	slices.SortStableFunc(out, func(a, b Group) int { return cmp.Compare(b.Pods, a.Pods) })
 	return out
+}
+
+// withoutMisfits leaves out the workloads that were rejected before the others, and of which not one pod would fit into the
+// empty quota. They wait for a reason of their own.
+func withoutMisfits(all []refusal) []refusal {
+	others := slices.DeleteFunc(slices.Clone(all), refusal.exceedsQuota)
+	return slices.DeleteFunc(slices.Clone(all), func(r refusal) bool {
+		isNotLater := func(other refusal) bool { return !other.SaidAt.After(r.SaidAt) }
+		return len(others) > 0 && r.exceedsQuota() && !r.SaidAt.IsZero() && !slices.ContainsFunc(others, isNotLater)
+	})
+}
+
+func (r refusal) exceedsQuota() bool {
+	m := asked().FindStringSubmatch(r.Message)
+	if m == nil {
+		return false
+	}
+	hard := amounts(m[3])
+	for name, requested := range amounts(m[1]) {
+		if limit, isLimited := hard[name]; isLimited && requested.Cmp(limit) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // key is the same for the workloads that have one cause.
@@ -330,6 +355,11 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 		fmt.Sprintf("raise %s in quota %s, to make room for %s", phrase.And(to), r.name, howMany(missing)),
 		effect.Cost{Undo: effect.Journal, GivesUp: "the namespace's limit of " + strings.Join(from, " and ")}, raise...)
 	raising.editsPolicy = true
+	for _, o := range alike {
+		if w := o.subject().workload(); len(x.owners) > 1 && !slices.Contains(raising.frees, w) {
+			raising.frees = append(raising.frees, w)
+		}
+	}
 	return []Change{
 		raising,
 		decide("or delete pods that are no longer needed").after("list the pods that use the quota", s.kubectl("get pods").limited()),

@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/field"
@@ -36,42 +36,84 @@ func (g *grouper) hadLabels(s subject, e fit.Edit) bool {
 
 // restoreLabels returns the change that gives the labels of the pod's selector back to all nodes that have lost them.
 // The model tries only a few nodes of each sort, so it may not have tried these.
-func (g *grouper) restoreLabels(x Group, s subject, proved []fit.Change) []Change {
+func (g *grouper) restoreLabels(x Group, proved []fit.Change) []Change {
 	for _, c := range proved {
-		e := c.Edits[0]
-		isOther := func(o fit.Edit) bool { return o.Kind != fit.AddLabel || !maps.Equal(o.Labels, e.Labels) }
-		if slices.ContainsFunc(c.Edits, isOther) {
+		if !onlyLabels(c) {
 			continue
 		}
-		names := g.formerlyLabelled(e.Labels)
-		lacksOnlyLabels := func(name string) bool {
-			return !slices.ContainsFunc(g.model.Node(s.pod, name), func(f fit.Failure) bool { return f.Plugin != fit.NodeAffinity })
+		wanted := c.Edits[0].Labels
+		if change, helps := g.giveBack(x, wanted, g.formerlyLabelled(wanted), ""); helps {
+			return []Change{change.unless(labelRemoved)}
 		}
-		i := slices.IndexFunc(names, lacksOnlyLabels)
-		if i < 0 {
-			continue
-		}
-		summary := "label " + plural(len(names), "node") + " " + checks.List(names, 3) + " with " + labels.Set(e.Labels).String()
-		change := x.nodeEditor.label(summary, e.Labels, names...).unless("the label was removed on purpose")
-		change.Harm, change.Node, change.Nodes, change.restores = fit.Others, names[i], len(names), true
-		for _, name := range names {
-			e.Object.Name = name
-			change.Edits = append(change.Edits, e)
-		}
-		return []Change{change}
 	}
 	return nil
 }
 
-// label is the model's edit of one node. If several nodes could get the label and none is known to have had it, the choice
-// is a guess, so it is no step of a plan.
-func (g *grouper) label(s subject, e fit.Edit) Change {
-	editor := g.nodeEditor()
-	if g.hadLabels(s, e) {
-		return editor.label("", e.Labels, e.Object.Name).unless("the label was removed on purpose")
+// RestoresLabels reports whether the change labels nodes that are known to have had those labels.
+func (c Change) RestoresLabels() bool {
+	return c.restores && len(c.Edits) > 0 && c.Edits[0].Kind == fit.AddLabel
+}
+
+const labelRemoved = "the label was removed on purpose"
+
+// onlyLabels reports whether a change does no more than give the same labels to some nodes.
+func onlyLabels(c fit.Change) bool {
+	return !slices.ContainsFunc(c.Edits, func(e fit.Edit) bool { return e.Kind != fit.AddLabel || !maps.Equal(e.Labels, c.Edits[0].Labels) })
+}
+
+// giveBack returns the change that labels some nodes, if that frees the group's example. The reason ends its summary.
+func (g *grouper) giveBack(x Group, wanted map[string]string, names []string, reason string) (Change, bool) {
+	if len(names) == 0 {
+		return Change{}, false
 	}
-	editor.isCluster = editor.isCluster && len(editor.nodes) == 1
-	return editor.label("", e.Labels, e.Object.Name).unless("the label does not describe the node correctly")
+	var edits []fit.Edit
+	for _, name := range names {
+		edits = append(edits, fit.Edit{Kind: fit.AddLabel, Object: fit.Ref{Kind: fit.Nodes, Name: name}, Labels: wanted})
+	}
+	proof := g.prove(edits, func(victim) bool { return true })
+	summary := "label " + nodesNamed(names) + " with " + labels.Set(wanted).String() + reason
+	return g.nodeEditor().label(summary, wanted, names...).restoring(edits, proof), proof.frees(x.workload())
+}
+
+// NodesNewerThan returns the nodes that have registered since a time.
+func (g Group) NodesNewerThan(since time.Time) (nodes []*corev1.Node) {
+	if g.grouper == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(g.grouper.in.World.Nodes), func(node *corev1.Node) bool { return node.CreationTimestamp.Time.Before(since) })
+}
+
+// Relabel returns the change that gives the example's labels to a node that has registered again without them.
+// There is none if the pod would still not fit, or if the node has another value, and so belongs to another pool.
+func (g Group) Relabel(node *corev1.Node) (Change, bool) {
+	missing := g.grouper.model.MissingLabels(g.grouper.pods[g.pod.ID()], node.Name)
+	for key := range missing {
+		if _, isSet := node.Labels[key]; isSet {
+			return Change{}, false
+		}
+	}
+	if len(missing) == 0 {
+		return Change{}, false
+	}
+	c, helps := g.grouper.giveBack(g, missing, []string{node.Name}, ", because it has registered again without that label")
+	return c.unless("the node now has another purpose"), helps
+}
+
+// labelAnyNode replaces a change of the model that labels a node which is not known to have had the label. Only the
+// operator knows which node it describes. There is none if the change has other edits too, because they depend on that node.
+func labelAnyNode(proved fit.Change) (Change, bool) {
+	if !onlyLabels(proved) {
+		return Change{}, false
+	}
+	wanted := proved.Edits[0].Labels
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(wanted)) {
+		pairs = append(pairs, key+"="+wanted[key])
+	}
+	c := decide("label the nodes that are meant for the pod with "+labels.Set(wanted).String(), each("kubectl label node {node}", pairs))
+	c.Harm, c.Cost.Undo = proved.Harm, "remove the label"
+	c.Edits = []fit.Edit{{Kind: fit.AddLabel, Object: fit.Ref{Kind: fit.Nodes}, Labels: wanted}}
+	return c.when("the label describes one of the nodes"), true
 }
 
 func (e nodeEditor) label(summary string, wanted map[string]string, names ...string) Change {

@@ -29,74 +29,47 @@ func TestNodesThatWereClosedTogetherAreReopenedTogether(t *testing.T) {
 	evicting := corev1.Taint{Key: maintenance.Key, Effect: corev1.TaintEffectNoExecute}
 	otherValue := corev1.Taint{Key: maintenance.Key, Value: "disk", Effect: maintenance.Effect}
 	unreachable := corev1.Taint{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}
-	uncordon := fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "a"}}
-	untaint := fit.Edit{
-		Kind:   fit.RemoveTaint,
-		Object: fit.Ref{Name: "a"},
-		Taint:  &fit.Taint{Key: maintenance.Key, Effect: string(maintenance.Effect)},
-	}
+	cordoned := func(name string) *corev1.Node { return cordonedNode(name, 0) }
+	tainted := func(name string) *corev1.Node { return taintedNode(name, 0, maintenance) }
+	const uncordon, untaint = " --remove spec.unschedulable", " --remove 'spec.taints[key=example.com/maintenance]'"
 	for _, tt := range []struct {
 		name      string
-		edit      fit.Edit
+		closed    func(string) *corev1.Node
 		third     *corev1.Node
 		fromFiles bool
-		want      []string
+		want      string
 	}{
+		{name: "all are cordoned", closed: cordoned, third: cordonedNode("c", time.Minute), want: "ktriage fix nodes a b c" + uncordon},
+		{name: "files", closed: cordoned, third: cordonedNode("c", time.Minute), fromFiles: true, want: "kubectl uncordon a b c"},
+		{name: "one was cordoned long before", closed: cordoned, third: cordonedNode("c", 48*time.Hour), want: "ktriage fix nodes a b" + uncordon},
+		{name: "one is down", closed: cordoned, third: cordonedNode("c", 0, unreachable), want: "ktriage fix nodes a b" + uncordon},
+		{name: "the time of one is unknown", closed: cordoned, third: untimedNode("c"), want: "ktriage fix nodes a b" + uncordon},
+		{name: "the model tries the old cordon first", closed: cordoned, third: cordonedNode("0", 48*time.Hour), want: "ktriage fix nodes a b" + uncordon},
+		{name: "one has another value", closed: tainted, third: taintedNode("c", 0, otherValue), want: "ktriage fix nodes a b" + untaint},
+		{name: "one is open and full", closed: cordoned, third: fullNode("c"), want: "ktriage fix nodes a b" + uncordon},
+		{name: "all are tainted", closed: tainted, third: tainted("c"), want: "ktriage fix nodes a b c" + untaint},
 		{
-			name: "all are cordoned", edit: uncordon, third: cordonedNode("c", time.Minute),
-			want: []string{"ktriage fix nodes a b c --remove spec.unschedulable"},
-		},
-		{
-			name: "files", edit: uncordon, third: cordonedNode("c", time.Minute), fromFiles: true,
-			want: []string{"kubectl uncordon a b c"},
-		},
-		{
-			name: "one was cordoned long before", edit: uncordon, third: cordonedNode("c", 48*time.Hour),
-			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
-		},
-		{
-			name: "one is down", edit: uncordon, third: cordonedNode("c", 0, unreachable),
-			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
-		},
-		{
-			name: "the time of one is unknown", edit: uncordon, third: untimedNode("c"),
-			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
-		},
-		{
-			name: "the model chose the one that was cordoned long before", third: cordonedNode("c", 48*time.Hour),
-			edit: fit.Edit{Kind: fit.Uncordon, Object: fit.Ref{Name: "c"}},
-			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
-		},
-		{
-			name: "one has another value", edit: untaint, third: cordonedNode("c", 0, otherValue),
-			want: []string{"ktriage fix nodes a b --remove 'spec.taints[key=example.com/maintenance]'"},
-		},
-		{
-			name: "one is open", edit: uncordon, third: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "c"}},
-			want: []string{"ktriage fix nodes a b --remove spec.unschedulable"},
-		},
-		{
-			name: "all are tainted", edit: untaint, third: cordonedNode("c", 0, maintenance),
-			want: []string{"ktriage fix nodes a b c --remove 'spec.taints[key=example.com/maintenance]'"},
-		},
-		{
-			name: "one has two taints of that key", edit: untaint, third: cordonedNode("c", 0, maintenance, evicting),
-			want: []string{"kubectl taint node a b c example.com/maintenance:NoSchedule-"},
+			name: "one has two taints of that key", closed: tainted, third: taintedNode("c", 0, maintenance, evicting),
+			want: "kubectl taint node a b c example.com/maintenance:NoSchedule-",
 		},
 	} {
-		nodes := []*corev1.Node{cordonedNode("a", 0, maintenance), cordonedNode("b", 0, maintenance), tt.third}
-		group := Group{
-			near:       []fit.Group{{Nodes: []string{"a", "b", "c"}}},
-			nodeEditor: nodeEditor{nodes: nodes, isCluster: !tt.fromFiles},
-		}
-		var got []string
-		if change, ok := group.reopening(fit.Change{Edits: []fit.Edit{tt.edit}}); ok {
-			got = change.settled().Commands
-		}
-		if !slices.Equal(got, tt.want) {
+		in := inputWith(new(corev1.Pod), tt.third, tt.closed("a"), tt.closed("b"))
+		in.IsCluster = !tt.fromFiles
+		if got := Groups(in)[0].Changes[0].Commands; len(got) == 0 || got[0] != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
 	}
+}
+
+func taintedNode(name string, ago time.Duration, taints ...corev1.Taint) *corev1.Node {
+	node := cordonedNode(name, ago, taints...)
+	node.Spec.Unschedulable = false
+	node.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`{"f:spec":{"f:taints":{}}}`)
+	return node
+}
+
+func fullNode(name string) *corev1.Node {
+	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NodeStatus{Allocatable: amounts("cpu=4,pods=0")}}
 }
 
 func TestALabelValueStaysAString(t *testing.T) {
@@ -113,16 +86,8 @@ func untimedNode(name string) *corev1.Node {
 	return node
 }
 
-func groupOn(a, b *corev1.Node) Group {
-	return Group{
-		near:       []fit.Group{{Nodes: []string{a.Name, b.Name}}},
-		nodeEditor: nodeEditor{nodes: []*corev1.Node{a, b}, isCluster: true},
-	}
-}
-
 func TestNodesWithoutTimesAreReopenedOnACondition(t *testing.T) {
-	edits := []fit.Edit{{Kind: fit.Uncordon, Object: fit.Ref{Name: "a"}}}
-	change, _ := groupOn(untimedNode("a"), untimedNode("b")).reopening(fit.Change{Edits: edits})
+	change := clusterWith(new(corev1.Pod), untimedNode("a"), untimedNode("b")).Changes[0]
 	if !strings.Contains(change.Unless, "a reason of its own") {
 		t.Errorf("got the condition %q", change.Unless)
 	}
@@ -130,21 +95,19 @@ func TestNodesWithoutTimesAreReopenedOnACondition(t *testing.T) {
 
 func TestAReservingTaintIsRemovedFromNoOtherNode(t *testing.T) {
 	taint := corev1.Taint{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}
-	removed := &fit.Taint{Key: taint.Key, Effect: string(taint.Effect)}
-	edits := []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Name: "a"}, Taint: removed}}
-	group := groupOn(cordonedNode("a", 0, taint), cordonedNode("b", 0, taint))
-	if change, ok := group.reopening(fit.Change{Edits: edits}); ok {
-		t.Errorf("got %q", change.Summary)
+	for _, change := range clusterWith(new(corev1.Pod), taintedNode("a", 0, taint), taintedNode("b", 0, taint)).Changes {
+		if len(change.Edits) > 1 {
+			t.Errorf("got %q", change.Summary)
+		}
 	}
 }
 
 func TestLeavingAndOldNodesStayCordoned(t *testing.T) {
-	var g grouper
-	g.in.World = &placement.World{SeenNodes: []*corev1.Node{
+	g := newGrouper(Input{World: &placement.World{SeenNodes: []*corev1.Node{
 		cordonedNode("a", 0),
 		cordonedNode("old", 48*time.Hour),
 		cordonedNode("leaving", 0, corev1.Taint{Key: "ToBeDeletedByClusterAutoscaler"}),
-	}}
+	}}})
 	change, _ := g.reopen(Group{said: []pods.Reason{{Kind: pods.Cordoned, Nodes: 3}}})
 	if got := change.settled().Commands; !slices.Equal(got, []string{"kubectl uncordon a"}) {
 		t.Errorf("got %q", got)
@@ -153,21 +116,25 @@ func TestLeavingAndOldNodesStayCordoned(t *testing.T) {
 
 // clusterWith returns what is said of a pod that has just begun to wait, beside some nodes.
 func clusterWith(pod *corev1.Pod, nodes ...*corev1.Node) Group {
+	return Groups(inputWith(pod, nodes...))[0]
+}
+
+func inputWith(pod *corev1.Pod, nodes ...*corev1.Node) Input {
 	now := time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)
 	for _, node := range nodes {
-		node.Status.Allocatable = amounts("cpu=4,pods=110")
+		if node.Status.Allocatable == nil {
+			node.Status.Allocatable = amounts("cpu=4,pods=110")
+		}
 	}
 	pod.Name, pod.Namespace = "web-1", "shop"
 	waiter := pods.Waiter{Namespace: "shop", Name: "web-1", Cause: pods.Unschedulable, Since: now, Owner: pods.Owner{Kind: "Deployment", Name: "web"}}
 	world := &placement.World{Cluster: fit.Cluster{Nodes: nodes, Pods: []*corev1.Pod{pod}}, SeenNodes: nodes}
-	return Groups(Input{IsCluster: true, World: world, Waiters: pods.Waiters{At: now, Pods: []pods.Waiter{waiter}}})[0]
+	return Input{IsCluster: true, World: world, Waiters: pods.Waiters{At: now, Pods: []pods.Waiter{waiter}}}
 }
 
 func TestNoPlanReopensANodeThatWasClosedLongAgo(t *testing.T) {
 	for ago, want := range map[time.Duration]bool{time.Hour: true, 30 * 24 * time.Hour: false} {
-		tainted := cordonedNode("a", ago, corev1.Taint{Key: "example.com/retired", Effect: corev1.TaintEffectNoSchedule})
-		tainted.Spec.Unschedulable = false
-		tainted.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`{"f:spec":{"f:taints":{}}}`)
+		tainted := taintedNode("a", ago, corev1.Taint{Key: "example.com/retired", Effect: corev1.TaintEffectNoSchedule})
 		for _, node := range []*corev1.Node{cordonedNode("a", ago), tainted} {
 			changes := clusterWith(new(corev1.Pod), node).Changes
 			isPlanned := func(c Change) bool {
@@ -187,8 +154,8 @@ func TestANodeIsNotReopenedDuringItsReboot(t *testing.T) {
 		return node
 	}
 	alone := clusterWith(new(corev1.Pod), rebooting())
-	if steps, _ := alone.Reopening(); len(steps) > 0 || len(alone.Changes) != 1 || !strings.HasPrefix(alone.Changes[0].Summary, "wait for kured") {
-		t.Errorf("got %+v and %+v, want only to wait", alone.Changes, steps)
+	if len(alone.Changes) != 1 || !strings.HasPrefix(alone.Changes[0].Summary, "wait for kured") {
+		t.Errorf("got %+v, want only to wait", alone.Changes)
 	}
 	changes := clusterWith(new(corev1.Pod), rebooting(), cordonedNode("b", 0)).Changes
 	want := []string{"ktriage fix object node/b --remove spec.unschedulable"}

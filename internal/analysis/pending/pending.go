@@ -37,7 +37,13 @@
 // Identical pods are evaluated once: in BenchmarkGroups, 10,000 pods of 1,000 workloads on 5,000 nodes take 6.4s on two
 // cores.
 //
-// No plan reopens a node that was closed over a day before the pods began to wait, or over ten minutes before the other nodes.
+// The repair of a problem is built from all its victims (shared.go). A workload with more obstacles than the others, or
+// one that has waited far longer, is left out. Of the other workloads' first changes, the one that most of them need wins.
+//
+// Nodes are reopened by taking back one operation: a cordon or a taint that was put on them within ten minutes
+// (operations.go). The model tries each operation for every waiting workload. Of those in the last hour before the
+// latest, the one that frees most workloads wins, and then the one with most nodes (closures.go).
+// No plan reopens a node that was closed over a day before the pods began to wait.
 // No change reopens a node while the program that has closed it, such as kured, is at work: see [placement.World.HeldNodes].
 //
 // If a rule of the namespace rejects a workload's pods, the first change makes the workload comply (comply.go):
@@ -159,13 +165,11 @@ type Group struct {
 	alike    []refusal // all workloads whose pods were not created
 	siblings siblings
 	fitsNow  bool // the scheduler has rejected it, and the model finds a node
-	// isDedicated is grouper.isDedicated for the example. It is nil until the changes are worked out.
-	isDedicated func(node string, taint fit.Taint) bool
-	isTolerated func(taint string) bool // set with isDedicated
-	nodeEditor  nodeEditor
-	displacer   *Displacer
-	quota       bool   // a storage quota may have rejected its missing claim
-	claim       string // whose volume is being made for it
+	// grouper is set once the model has proved changes for the group.
+	grouper   *grouper
+	displacer *Displacer
+	quota     bool   // a storage quota may have rejected its missing claim
+	claim     string // whose volume is being made for it
 }
 
 // Pod returns the example. It is zero for pods that were not created.
@@ -181,6 +185,17 @@ func (g Group) PerWorkload() []Group {
 		}
 	}
 	return out
+}
+
+// Includes reports whether a group has one of some workloads, which are named as "Deployment shop/web" or "Pod shop/web".
+// Every group includes an empty list.
+func (g Group) Includes(workloads []string) bool {
+	for w := range g.owners {
+		if slices.Contains(workloads, cmp.Or(w.Kind, "Pod")+" "+w.Namespace+"/"+w.Name) {
+			return true
+		}
+	}
+	return len(workloads) == 0
 }
 
 // A Verdict is the model's, without the node groups that a table has no room for.
@@ -345,10 +360,19 @@ type grouper struct {
 	held      map[string]placement.Hold
 	abandoned map[string]bool
 	logged    *Blocker // by an autoscaler, about no pod in particular
+
+	// These are the same for all groups. Each is worked out when it is first needed.
+	victims    func() []victim
+	operations func() []operation
+	closures   func() []closure
+	sweeps     func() map[string]bool
+	tolerated  func() map[string]bool
 }
 
 func newGrouper(in Input) *grouper {
 	g := &grouper{in: in, by: map[string]*Group{}, spans: map[string]span{}, logged: loggedByAutoscaler(in.Logs)}
+	g.victims, g.operations, g.closures = sync.OnceValue(g.findVictims), sync.OnceValue(g.findOperations), sync.OnceValue(g.findClosures)
+	g.sweeps, g.tolerated = sync.OnceValue(g.findSweeps), sync.OnceValue(g.findTolerated)
 	if in.World != nil {
 		c := in.World.Cluster
 		if len(in.Configured) > 0 && len(c.Profiles) == 0 {

@@ -2,12 +2,14 @@ package pending
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/fit"
@@ -38,9 +40,7 @@ const (
 
 // proved returns the model's changes for a group, in the order in which an operator would try them.
 func (g *grouper) proved(x *Group, s subject) (out []Change) {
-	x.nodeEditor = g.nodeEditor()
-	x.isDedicated = func(node string, t fit.Taint) bool { return g.isDedicated(s.pod, node, t) }
-	x.isTolerated = g.isTolerated
+	x.grouper = g
 	ways := g.model.WaysFor(s.pod, replicas(*x))
 	if len(ways.Changes) == 0 && ways.None != "" {
 		x.Evidence = append(x.Evidence, "no change is proposed: "+ways.None)
@@ -54,7 +54,12 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		all = append(all, rated{c, g.merit(*x, s, c)})
 	}
 	slices.SortStableFunc(all, func(a, b rated) int { return cmp.Compare(a.merit, b.merit) })
-	out = g.restoreLabels(*x, s, ways.Changes)
+	editor := g.nodeEditor()
+	closed, isClosed := g.bestClosure(func(c closure) bool { return c.frees(x.workload()) })
+	out = g.restoreLabels(*x, ways.Changes)
+	if isClosed {
+		out = append(out, editor.takeBack(closed))
+	}
 	sorts := map[string]int{}
 	var waits []Change
 	for _, r := range all {
@@ -64,28 +69,29 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 			sort = append(sort, string(e.Kind)+e.Of+e.Resource)
 		}
 		key := strings.Join(sort, " ")
-		wait, isHeld := x.nodeEditor.await(reopened(c))
-		together, isTogether := x.reopening(c)
-		isTogether = isTogether && m == restores
-		if isHeld && !isTogether {
+		if wait, isHeld := editor.await(reopened(c)); isHeld {
 			isOther := func(e fit.Edit) bool { // a node needs mending while it reboots
-				return e.Kind != fit.Uncordon && e.Kind != fit.RemoveTaint && e.Kind != fit.MendNode
+				return !reopens(e) && e.Kind != fit.MendNode
 			}
 			if !slices.ContainsFunc(c.Edits, isOther) && x.isCandidate(c.Node) {
 				waits = append(waits, wait)
 			}
 			continue
 		}
+		if len(out) > 0 && out[0].includes(c) {
+			continue
+		}
 		if sorts[key]++; sorts[key] > maxAlike || m == useless {
 			continue
 		}
-		s.keptClosed = x.keptClosed(c)
+		s.keptClosed = g.keptClosed(*x, c)
 		change := g.change(s, c)
-		if isTogether {
-			change = together
-		}
-		if slices.ContainsFunc(out, change.editsSameNodes) {
-			continue
+		if slices.ContainsFunc(c.Edits, func(e fit.Edit) bool { return e.Kind == fit.AddLabel && !g.hadLabels(s, e) }) {
+			var isOffered bool
+			if change, isOffered = labelAnyNode(c); !isOffered {
+				continue
+			}
+			sorts[key] = maxAlike
 		}
 		change.restores, change.keepsRollout = m == restores, m == moves
 		change.astray, change.weak = m >= strays, m >= doubtful || change.guarded || !s.templated() && c.Harm == fit.PodOnly
@@ -121,6 +127,13 @@ func (g *grouper) proved(x *Group, s subject) (out []Change) {
 		out = slices.Insert(slices.Delete(out, added, added+1), first, node)
 	}
 	return out[:min(len(out), maxChanges)]
+}
+
+// includes reports whether a change makes all the edits of nodes that one of the model's does.
+func (c Change) includes(other fit.Change) bool {
+	return c.restores && !slices.ContainsFunc(other.Edits, func(e fit.Edit) bool {
+		return !slices.ContainsFunc(c.Edits, func(own fit.Edit) bool { return reflect.DeepEqual(own, e) })
+	})
 }
 
 func (c Change) addsNode() bool {
@@ -160,12 +173,17 @@ func (s subject) lostReservation(resource string) string {
 	return "most of the " + resource + " that is reserved for each pod"
 }
 
-// replicas counts the pods that a change has to place. Those with volumes, devices or a node of their own are not copies.
+// replicas counts the pods that a change has to place.
 func replicas(x Group) fit.Replicas {
-	if w := x.pod; len(w.Mounts) > 0 || w.Claims || w.Owner.Kind == "DaemonSet" {
+	if !areCopies(x.pod) {
 		return fit.Replicas{}
 	}
-	return fit.Replicas{Own: x.owners[workloadOf(x.pod.Namespace, x.pod.Name, x.pod.Owner)], All: x.Pods}
+	return fit.Replicas{Own: x.owners[x.workload()], All: x.Pods}
+}
+
+// areCopies reports whether a pod can stand for its replicas. It cannot if it has volumes, devices or a node of its own.
+func areCopies(w pods.Waiter) bool {
+	return len(w.Mounts) == 0 && !w.Claims && w.Owner.Kind != "DaemonSet"
 }
 
 func (g *grouper) merit(x Group, s subject, c fit.Change) merit {
@@ -173,10 +191,8 @@ func (g *grouper) merit(x Group, s subject, c fit.Change) merit {
 	for _, e := range c.Edits {
 		m = max(m, g.meritOf(x, s, e))
 	}
-	if len(x.keptClosed(c)) > 0 {
-		if _, hasOthers := x.reopening(c); !hasOthers || m != restores {
-			m = max(m, overreaches)
-		}
+	if len(g.keptClosed(x, c)) > 0 {
+		m = max(m, overreaches)
 	}
 	switch added := c.Edits[len(c.Edits)-1].Kind == fit.AddNode; {
 	case added:

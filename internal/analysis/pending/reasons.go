@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/kube"
-	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
 // A look is a read-only command that shows what a repair needs.
@@ -97,12 +96,12 @@ const (
 )
 
 // reasonAdvice is what to do about the deciding reason, where no change could be proved.
-func reasonAdvice(x Group, s subject) Change {
+func reasonAdvice(x Group, s subject, nodes nodeEditor) Change {
 	reasons := x.reasons()
 	if len(reasons) == 0 {
 		return decide("fix what the scheduler's message names").after("read the pod's events", s.describe())
 	}
-	c, l := s.forReason(reasons[0], x.pod, x.nodeEditor)
+	c, l := s.forReason(reasons[0], x.pod, nodes)
 	options := []string{c.Summary} // in the order in which to try them
 	var provisos []string
 	if x.quota {
@@ -131,58 +130,16 @@ func reasonAdvice(x Group, s subject) Change {
 	return c
 }
 
-// reopen names the nodes where they are known without their pods, and a cordon or one taint closes every worker.
-// It names only those that closedAtOnce returns.
+// reopen names the nodes where they are known without their pods, and every one is closed.
 func (g *grouper) reopen(x Group) (Change, bool) {
-	reasons := x.reasons()
-	if g.in.World == nil || len(reasons) != 1 {
+	if !areAllClosed(x.reasons()) {
 		return Change{}, false
 	}
-	key, cordon := reasons[0].TaintKey(), reasons[0].Kind == pods.Cordoned
-	if !cordon && (key == "" || key == fargate || reserves(key) || kube.IsManagedTaint(key)) {
-		return Change{}, false
+	editor := g.nodeEditor()
+	if c, found := g.bestClosure(func(c closure) bool { return c.stopsAllPods && !c.parts[0].isLongBefore(x.Since) }); found {
+		return editor.takeBack(c), true
 	}
-	var closed []*corev1.Node
-	for _, n := range g.in.World.SeenNodes {
-		has := func(match func(string) bool) bool {
-			return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return match(t.Key) })
-		}
-		switch {
-		case has(kube.IsControlPlaneTaint):
-		case cordon && n.Spec.Unschedulable, !cordon && has(func(k string) bool { return k == key }):
-			closed = append(closed, n)
-		default:
-			return Change{}, false
-		}
-	}
-	field := taintsField
-	if cordon {
-		field = cordonField
-	}
-	names, isTimed := g.nodeEditor().closedAtOnce(closed, field, x.Since)
-	if len(names) == 0 {
-		return g.nodeEditor().await(namesOf(closed, func(*corev1.Node) bool { return true }))
-	}
-	if len(names) > mostReopened {
-		return Change{}, false
-	}
-	uncordoned := "the worker nodes"
-	untainted := "all worker nodes"
-	if len(names) < len(closed) {
-		uncordoned = checks.List(names, 3)
-		untainted = uncordoned
-	}
-	var c Change
-	if cordon {
-		c = g.nodeEditor().uncordon("uncordon "+uncordoned, names...)
-	} else {
-		c = g.nodeEditor().untaint("remove the taint "+key+" from "+untainted, fit.Taint{Key: key}, names...)
-		c = c.when("the taint is no longer needed")
-	}
-	if len(names) > 1 && !isTimed {
-		c = c.unlessClosedApart()
-	}
-	return c, true
+	return editor.await(namesOf(workersAmong(editor.nodes)))
 }
 
 // reasons returns the relevant reasons, the deciding one first.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
@@ -83,7 +82,7 @@ func (g *grouper) surge(x Group, s subject) []Change {
 		return nil
 	}
 	isOld := func(p *corev1.Pod) bool {
-		return p.Namespace == s.ns && pods.OwnerOf(p) == s.owner && revisionOf(p) != revisionOf(s.pod)
+		return p.Namespace == s.ns && pods.OwnerOf(p) == s.owner && revisionIn(p.Labels) != revisionIn(s.pod.Labels)
 	}
 	for _, p := range g.pods {
 		if isOld(p) { // the old revision does not fit either
@@ -102,10 +101,6 @@ func (g *grouper) surge(x Group, s subject) []Change {
 		}
 	}
 	return nil
-}
-
-func revisionOf(p *corev1.Pod) string {
-	return cmp.Or(p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.Labels[appsv1.ControllerRevisionHashLabelKey])
 }
 
 // replaceInPlace returns the change that makes a rolling update stop an old pod before it starts a new one.

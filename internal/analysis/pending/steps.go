@@ -39,6 +39,9 @@ func (g Group) Steps() []checks.Remedy {
 	if i := slices.IndexFunc(g.Changes[1:], c.alternative); i >= 0 && c.Manual {
 		steps = append(steps, g.reported(g.Changes[1+i], "as an alternative,")...)
 	}
+	if g.Turn == "" { // the change is for new pods, and frees none of those that wait
+		return steps
+	}
 	return append(steps, subjectOf(g.pod).verify().reads(checks.Verify)...)
 }
 
@@ -103,6 +106,8 @@ type Rollback struct {
 	Kept, Replaced int
 	// Restore has the changes of the pod's spec that take back only the obstacle. It is empty if they are not known.
 	Restore []edit.Change
+	// LeavesObstacle says that something else would still keep the pod off the nodes.
+	LeavesObstacle bool
 }
 
 // Undo returns the change that takes the obstacle out of the example's Deployment, or else rolls that back.
@@ -111,7 +116,7 @@ func (g Group) Undo(r Rollback) Change {
 	if len(r.Restore) > 0 {
 		s.siblings = g.siblings
 		c := s.patch(fmt.Sprintf("take back the part of the rollout of %s that %s, and keep the rest", s.holder(), r.What), r.Restore...)
-		c.Harm = fit.PodOnly
+		c.Harm, c.leavesObstacle = fit.PodOnly, r.LeavesObstacle
 		return c.unless("that change is intended, and a node for it is yet to be added")
 	}
 	c := decide(fmt.Sprintf("roll %s back to revision %d, from before the rollout that %s", s.holder(), r.To, r.What),
@@ -135,19 +140,16 @@ func (g Group) Untaint(node string) (Change, bool) {
 			continue
 		}
 		t := n.Failures[0].Taint
-		if !g.onEveryWorker(t.Key) || g.isDedicated == nil || g.isDedicated(node, *t) {
+		if !g.onEveryWorker(t.Key) || g.grouper == nil || g.grouper.isDedicated(g.grouper.pods[g.pod.ID()], node, *t) {
 			continue
 		}
 		edits := []fit.Edit{{Kind: fit.RemoveTaint, Object: fit.Ref{Kind: "Node", Name: node}, Taint: t}}
-		if c, ok := g.reopening(fit.Change{Edits: edits}); ok {
-			return c, true
-		}
-		if len(g.keptClosed(fit.Change{Edits: edits})) > 0 {
+		if len(g.grouper.keptClosed(g, fit.Change{Edits: edits})) > 0 {
 			continue
 		}
 		summary := fmt.Sprintf("remove taint %s from node %s, which was edited just before the pods began to wait",
 			t.Key, node)
-		c := g.nodeEditor.untaint(summary, *t, node).unless(meantToRepel)
+		c := g.grouper.nodeEditor().untaint(summary, *t, node).unless(meantToRepel)
 		c.Edits = edits
 		return c, true
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/command"
-	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -29,8 +28,6 @@ type (
 	// PendingPods are those that wait because of the root of a problem.
 	PendingPods struct {
 		Group pending.Group
-		// NeedReopening says that they only need their nodes to be reopened.
-		NeedReopening bool
 		// WaitForClaim says that the root is about their claim.
 		WaitForClaim bool
 	}
@@ -63,7 +60,7 @@ func traceRejectedPods(f *checks.Finding, table pending.Table, t *trace.Tracer) 
 		return
 	}
 	if group, found := table.Rejected(f.Target.Name); found {
-		f.Revise().Attach(RejectedPods{adviseAll(group, table, t)})
+		f.Revise().Attach(RejectedPods{table.Repair(group, t.Advise)})
 	}
 }
 
@@ -90,7 +87,7 @@ func traceIntruder(f *checks.Finding, podsNamed func(string) []*corev1.Pod, work
 	}
 }
 
-// tracePendingPods follows the example pod of the first finding whose pod waits for the root itself.
+// tracePendingPods attaches the repair for the pods of the first finding whose pods wait for the root itself.
 func tracePendingPods(root *checks.Finding, p diagnose.Problem, table pending.Table, t *trace.Tracer) {
 	kind := p.Root.Observation.Kind
 	isOfClaim := kind == condition.ClaimPending || kind == condition.StorageClassMissing
@@ -108,25 +105,7 @@ func tracePendingPods(root *checks.Finding, p diagnose.Problem, table pending.Ta
 		if !found {
 			return
 		}
-		waiting := PendingPods{Group: group, WaitForClaim: isOfClaim}
-		if f.Has(identity.OfNodes) {
-			_, waiting.NeedReopening = group.Reopening()
-		}
-		if !waiting.NeedReopening {
-			waiting.Group = adviseAll(group, table, t)
-		}
-		root.Revise().Attach(waiting)
+		root.Revise().Attach(PendingPods{Group: table.Repair(group, t.Advise), WaitForClaim: isOfClaim})
 		return
 	}
-}
-
-// adviseAll returns a group with its changes. If the first repairs one workload, it covers the others with that cause too.
-func adviseAll(group pending.Group, table pending.Table, t *trace.Tracer) pending.Group {
-	group = t.Advise(group)
-	if group.EditsOnlyItsWorkload() {
-		for _, peer := range table.Peers(group) {
-			group = group.Cover(t.Advise(peer))
-		}
-	}
-	return group
 }

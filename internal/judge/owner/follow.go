@@ -32,6 +32,7 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 		x := examined{Examination: seen, duty: t.duty, finding: *f, isSilent: isSilent(s, *f)}
 		switch cause, found := x.fault(); {
 		case t.isYoung && (!found || !x.stopsWork(cause) || cause.defect == CannotStart): // a new pod may still get its image
+		case found && x.isRetired(cause, t.lead, s.At):
 		case found && x.isOnlyDeadlocked(cause):
 			f.Revise().Attach(x.as(FailingBackend, cause))
 		case found && x.explains(cause):
@@ -53,6 +54,17 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 		}
 	}
 	return findings
+}
+
+// isRetired reports whether a workload that only the domain of a finalizer points to was stopped well before the deletion.
+// The operators of one vendor share a domain, so the deletion may wait for another one.
+func (x examined) isRetired(f fault, lead operator.Lead, now time.Time) bool {
+	if f.defect != ScaledToZero || x.duty != finalizing {
+		return false
+	}
+	seconds, _ := x.finding.Measured(c.Lasted)
+	began := now.Add(-time.Duration(seconds) * time.Second)
+	return began.Sub(lead.Since) > releasedWithin
 }
 
 // isOnlyDeadlocked reports whether the workload lacks its pods only because its own webhook rejects them.

@@ -18,6 +18,7 @@
 //   - a caBundle is stale, and a Deployment is named like its field manager;
 //   - a pod's claim waits for a provisioner, and a Lease or a Deployment is named like that provisioner;
 //   - a deletion waits for a finalizer or a pod for a scheduling gate, and exactly one Lease is named after its domain.
+//     An operator that was scaled to 0 over an hour before the deletion is not blamed for it.
 //
 // If fewer than four workloads are examined, ktriage also examines operators that keep renewing their Lease, up to a
 // total of four and starting outside kube-system. It does so in a healthy cluster too. It warns if such an operator keeps

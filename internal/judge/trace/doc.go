@@ -20,6 +20,8 @@
 //     mutation.
 //   - a blocking request, selector, affinity, toleration, image or reference differs from the last working ReplicaSet: the
 //     Deployment and its revision.
+//   - a pod that has run before selects a label that a node lacks: that node, if it was deleted when the pod began to wait,
+//     and has registered again.
 //   - a claim without a class stays unbound: the default StorageClass.
 //   - a pod has a negative or non-preempting priority by default: the default PriorityClass.
 //

@@ -67,12 +67,15 @@ func (t *Tracer) withOrigin(g pending.Group, changes []pending.Change) []pending
 	if r, ok := p.rollout(g); ok {
 		undo := g.Undo(pending.Rollback{
 			From: revision(r.to), To: revision(r.from), What: r.what, Kept: int(r.from.Status.ReadyReplicas), Replaced: r.ready - int(r.from.Status.ReadyReplicas),
-			Restore: p.restore(g, r),
+			Restore: p.restore(g, r), LeavesObstacle: !r.explainsAll(g),
 		})
 		if len(changes) > 0 && changes[0].KeepsRollout() {
 			return slices.Insert(slices.Clone(changes), 1, undo)
 		}
 		return append([]pending.Change{undo}, changes...)
+	}
+	if relabel, found := p.relabel(g); found && (len(changes) == 0 || !changes[0].RestoresLabels()) {
+		return append([]pending.Change{relabel}, changes...)
 	}
 	for _, o := range p.explain(g) {
 		if o.Kind == limitRange.name || o.Kind != "" && o.Injected {

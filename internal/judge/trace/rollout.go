@@ -65,13 +65,30 @@ func (p *admitted) rollout(g pending.Group) (r rollout, ok bool) {
 	}
 	if i := slices.IndexFunc(older, func(rs *appsv1.ReplicaSet) bool { return rs.Status.ReadyReplicas > 0 }); i >= 0 {
 		r.from = older[i]
-	} else if r.to.Status.ReadyReplicas == 0 && p.CreationTimestamp.Sub(r.to.CreationTimestamp.Time) < recreated {
+	} else if r.to.Status.ReadyReplicas == 0 && (p.CreationTimestamp.Sub(r.to.CreationTimestamp.Time) < recreated || p.isRollingOut(g)) {
 		r.from = older[0]
 	} else {
 		return r, false
 	}
 	r.what = p.changed(g, &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec)
 	return r, r.what != ""
+}
+
+// isRollingOut reports whether the last rollout of the pod's Deployment is known not to have completed. After it has, the
+// reason of the condition stays NewReplicaSetAvailable. Source: k8s.io/kubernetes, pkg/controller/deployment, syncRolloutStatus.
+func (p *admitted) isRollingOut(g pending.Group) bool {
+	d, isRead := p.t.edited(pending.Workload{Kind: "Deployment", Namespace: p.Namespace, Name: g.Pod().Owner.Name}).(*appsv1.Deployment)
+	return isRead && slices.ContainsFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
+		return c.Type == appsv1.DeploymentProgressing && (c.Reason == "ReplicaSetUpdated" || c.Reason == "ProgressDeadlineExceeded")
+	})
+}
+
+// explainsAll reports whether the rollout has brought all that keeps the pod off one of the nodes.
+func (r rollout) explainsAll(g pending.Group) bool {
+	isOlder := func(f fit.Failure) bool {
+		return changedConstraint(f, &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec) == ""
+	}
+	return slices.ContainsFunc(g.Candidates(), func(n fit.Group) bool { return !slices.ContainsFunc(n.Failures, isOlder) })
 }
 
 func (r rollout) origin(g pending.Group) origin.Origin {
@@ -116,8 +133,10 @@ func changedConstraint(f fit.Failure, from, to *corev1.PodSpec) string {
 		}
 		return fit.Amount(name, resourcehelper.PodRequests(&corev1.Pod{Spec: *s}, resourcehelper.PodResourcesOptions{})[name])
 	}
+	// The earlier pods may hold the room that the earlier request needs.
+	outgrewNode := func() bool { return request(from) <= f.Resource.Allocatable && f.Resource.Allocatable < request(to) }
 	switch {
-	case f.Resource != nil && request(to) > request(from) && request(to)-request(from) >= f.Resource.ShortBy:
+	case f.Resource != nil && request(to) > request(from) && (request(to)-request(from) >= f.Resource.ShortBy || outgrewNode()):
 		name := f.Resource.Name
 		return fmt.Sprintf("raised the %s request from %s to %s", name, fit.Quantity(name, request(from)), fit.Quantity(name, request(to)))
 	case f.Taint != nil && tolerates(from, f.Taint.Key) && !tolerates(to, f.Taint.Key):

@@ -206,7 +206,7 @@ func TestSteps(t *testing.T) {
 			"the only eligible node has the untolerated taint {team};", "you lose the isolation of the nodes with taint team $ ktriage fix object deployment/web -n shop --append 'spec.template.spec.tolerations=", true},
 		{"a label that a node lost may be gone on purpose",
 			scene{}.workers().runs("web-new-0", "w2", blue, "").waits("web-new-1", blue, ""),
-			"w2 no longer has the label pool=blue", "removed on purpose, label node w2 with pool=blue; to undo, remove the label $ kubectl label node w2 pool=blue", true},
+			"w2 no longer has the label pool=blue", "removed on purpose, label node w2 with pool=blue; this frees Deployment shop/web; to undo, remove the label $ kubectl label node w2 pool=blue", true},
 		{"another pool is not relabelled",
 			scene{}.node("w1", "pool: green", "").waits("web-new-1", blue, ""),
 			"values of pool are green", "and labels pool=blue", true},

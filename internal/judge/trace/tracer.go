@@ -80,7 +80,11 @@ func (t *Tracer) list(k kind, namespace, name string) listing {
 	if _, ok := objects.Of(k.apiVersion, k.name); !ok {
 		return listing{gap: collectors.Gapf(collectors.OutOfScope, "ktriage does not read %s objects", k.name)}
 	}
-	f := fact(k, namespace, name)
+	return t.read(fact(k, namespace, name))
+}
+
+// read returns the objects of a fact.
+func (t *Tracer) read(f *collectors.Fact[[]objects.Object]) listing {
 	l, ok := t.lists[f.ID]
 	if !ok && len(t.lists) >= maxRequests {
 		return listing{gap: collectors.Gapf(collectors.NotAsked, "over the limit of %d requests", maxRequests)}
@@ -111,14 +115,17 @@ func (t *Tracer) field(k kind, namespace, name, field, effect string) []origin.O
 }
 
 // fact selects even a single object with a list, which needs no RBAC verb beyond those of the checks.
-func fact(k kind, namespace, name string) *collectors.Fact[[]objects.Object] {
+func fact(k kind, namespace, name string, fields ...string) *collectors.Fact[[]objects.Object] {
 	known, _ := objects.Of(k.apiVersion, k.name)
 	path := known.Path()
 	if namespace != "" && namespace != anyNamespace {
 		path = strings.TrimSuffix(path, known.Resource) + "namespaces/" + url.PathEscape(namespace) + "/" + known.Resource
 	}
 	if name != "" {
-		path += "?fieldSelector=" + url.QueryEscape("metadata.name="+name)
+		fields = append(fields, "metadata.name="+name)
+	}
+	if len(fields) > 0 {
+		path += "?fieldSelector=" + url.QueryEscape(strings.Join(fields, ","))
 	}
 	return &collectors.Fact[[]objects.Object]{
 		ID:      "origin " + path,
