@@ -138,7 +138,7 @@ func leavesJournal(action edit.Action) bool {
 	switch a := action.(type) {
 	case *edit.File:
 		return a.Kind != edit.RestartComponent && a.Kind != edit.Unit
-	case *edit.Finalizers, *edit.HelmHistory, *edit.Pruning:
+	case *edit.Finalizers, *edit.HelmHistory, *edit.Pruning, *edit.Eviction:
 		return false
 	}
 	return true

@@ -572,3 +572,10 @@ func TestAFailedEndOfABackOffHoldsUpNeitherTheProofNorTheUndo(t *testing.T) {
 		t.Error("an edit that is left counts as tidying")
 	}
 }
+
+func TestAnEvictionLeavesNothingToUndo(t *testing.T) {
+	record := Record{Steps: []Step{{Fix: decoded("evict", "db-0", "-n", "team"), State: Done, EditIDs: []string{"abc123-1"}}}}
+	if record.CanUndo() {
+		t.Error("the result would offer an undo")
+	}
+}
