@@ -20,53 +20,50 @@ func (p planner) cover(steps []advice.Step) []advice.Step {
 	if p.subject.Finding.Has(identity.OfDefaultRBAC) {
 		return p.coverDefaultRBAC(steps)
 	}
-	return p.coverObjects(p.coverSameMistake(p.coverNodes(steps)))
+	others := p.otherInstances()
+	if slices.ContainsFunc(steps, editsObject) {
+		others = p.otherTargets()
+	}
+	for _, f := range others {
+		steps = advice.Cover(p.subject.At, steps, p.stepsOf(f))
+	}
+	return steps
 }
 
-func (p planner) coverNodes(steps []advice.Step) []advice.Step {
+func editsObject(s advice.Step) bool {
+	_, ok := s.Action.(*edit.Object)
+	return ok
+}
+
+// otherInstances returns the findings of the subject's check for the other programs that have the problem.
+func (p planner) otherInstances() (others []checks.Finding) {
 	subject := p.subject.Finding
 	siblings := p.problem.Siblings
 	if subject.Has(setup.Shadows) { // each node reports its own file
 		siblings = setup.OnOtherNodes(subject, p.run.Findings)
 	}
-	if len(siblings) >= mostCovered {
-		return steps
-	}
 	for _, f := range siblings {
-		isAlike := f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status)
-		if isAlike {
-			steps = advice.Cover(p.subject.At, steps, p.stepsOf(f))
+		if len(siblings) < mostCovered && f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status) {
+			others = append(others, f)
 		}
 	}
-	return steps
+	for _, f := range p.run.Findings {
+		isListed := func(other checks.Finding) bool { return isSameFinding(f, other) }
+		if p.hasSameMistake(f) && !isListed(subject) && !slices.ContainsFunc(siblings, isListed) {
+			others = append(others, f)
+		}
+	}
+	return others
 }
 
-// coverSameMistake extends the revert of a confirmed setting to the other instances that were given the same value, and
-// that fail in the same way. Their earlier values may differ, as the server in a kubeconfig does from node to node.
-func (p planner) coverSameMistake(steps []advice.Step) []advice.Step {
+// hasSameMistake reports whether an instance was given the value that is confirmed as the cause, and fails in the same way.
+// Its earlier value may differ, as the server in a kubeconfig does from node to node.
+func (p planner) hasSameMistake(f checks.Finding) bool {
 	blamed := p.subject.Finding
-	first := slices.IndexFunc(steps, isRepair)
-	if !p.subject.IsConfirmed || blamed.Change == nil || blamed.Change.New == "" || first < 0 || steps[first].Action == nil {
-		return steps
+	if !p.subject.IsConfirmed || f.Check != blamed.Check || blamed.Change == nil || f.Change == nil {
+		return false
 	}
-	var further []advice.Step
-	for _, f := range p.run.Findings {
-		isSame := f.Check == blamed.Check && f.Change != nil && f.Change.Setting == blamed.Change.Setting && f.Change.New == blamed.Change.New
-		isCovered := func(other checks.Finding) bool { return isSameFinding(f, other) }
-		if !isSame || isCovered(blamed) || slices.ContainsFunc(p.problem.Siblings, isCovered) || !p.failsAlike(f) {
-			continue
-		}
-		own := p.stepsOf(f)
-		if i := slices.IndexFunc(own, isRepair); i >= 0 && own[i].Action != nil && !slices.ContainsFunc(steps, own[i].IsSameAs) {
-			own[i].Then = true
-			further = append(further, own[i])
-		}
-	}
-	end := first + 1
-	for end < len(steps) && steps[end].Then {
-		end++
-	}
-	return slices.Insert(slices.Clone(steps), end, further...)
+	return f.Change.New != "" && f.Change.Setting == blamed.Change.Setting && f.Change.New == blamed.Change.New && p.failsAlike(f)
 }
 
 // failsAlike reports whether the instance with a change has a present finding that names the change, and that has the cause of one
@@ -85,21 +82,6 @@ func (p planner) failsAlike(change checks.Finding) bool {
 	})
 }
 
-// coverObjects adds the edits of the other API objects that have the problem.
-func (p planner) coverObjects(steps []advice.Step) []advice.Step {
-	editsObject := func(s advice.Step) bool {
-		_, ok := s.Action.(*edit.Object)
-		return ok
-	}
-	if !slices.ContainsFunc(steps, editsObject) {
-		return steps
-	}
-	for _, f := range p.otherTargets() {
-		steps = advice.CoverObject(steps, p.stepsOf(f))
-	}
-	return steps
-}
-
 // coverRevert adds to the revert of one API object the reverts of the others that have the problem.
 // An object without one gets an edit that its own check offers.
 func (p planner) coverRevert(revert advice.Step) []advice.Step {
@@ -112,7 +94,7 @@ func (p planner) coverRevert(revert advice.Step) []advice.Step {
 			}
 		}
 		if !slices.ContainsFunc(others, revert.EditsSameObject) { // otherwise the revert repairs that target too
-			steps = advice.CoverObject(steps, others)
+			steps = advice.Cover(p.subject.At, steps, others)
 		}
 	}
 	return steps

@@ -90,7 +90,7 @@ func (p planner) withWebhookRelief(steps []advice.Step) []advice.Step {
 	for _, s := range p.problem.Symptoms {
 		if s.Of == 0 && s.Status.Bad() && s.Observation.Kind == condition.WebhookBackendMissing {
 			p.subject, p.problem.Siblings = p.run.situationOf(s.Finding), nil
-			relief := slices.DeleteFunc(p.coverObjects(p.stepsOf(s.Finding)), func(step advice.Step) bool { return !isRepair(step) || !step.CanBePasted() })
+			relief := slices.DeleteFunc(p.cover(p.stepsOf(s.Finding)), func(step advice.Step) bool { return !isRepair(step) || !step.CanBePasted() })
 			for i := range relief {
 				if !relief[i].Then {
 					relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the node will not be Ready again soon"})

@@ -121,3 +121,40 @@ func TestAWebhookOnADeadNodeKeepsItsRepair(t *testing.T) {
 		t.Errorf("got %+v, want the bypass on a condition", got)
 	}
 }
+
+func TestOneMistakeIsRevertedInEveryFileOfANode(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
+	const loopback = "https://127.0.0.1:6443"
+	var findings []checks.Finding
+	var want []string
+	for _, node := range []string{"cp-1", "cp-2", "cp-3"} {
+		for name, program := range map[string]condition.Program{"scheduler": condition.Scheduler, "controller-manager": condition.Controllers} {
+			title := name + " on " + node
+			file := &edit.File{
+				Kind: edit.Kubeconfig, Name: name, Changes: []edit.Change{{Op: edit.SetServer, Name: "https://" + node}},
+				Revert: &edit.Revert{Found: []string{"server=" + loopback}},
+			}
+			v := &checks.Verdict{Check: "drift", Status: checks.Info, Target: collectors.Target{Component: collectors.Topology, Name: title, Node: node}}
+			changed := checks.Finding(*v.On(program, node).OnlyRemedy(checks.Remedy{Title: title, Action: file, On: node, Risk: checks.Disruptive}))
+			changed.Change = &condition.Change{Setting: "server", New: loopback, Words: [][]string{{loopback}}}
+			changed.Observation.Kind = condition.ConfigChanged
+			failing := checks.Finding{Status: checks.Warning}
+			failing.Observation.Kind, failing.Observation.Entity = condition.CertNameMismatch, condition.Entity{Program: program, Node: node}
+			failing.Quotes = []checks.Quote{{Text: `Get "` + loopback + `/version": tls: failed to verify certificate`}}
+			findings, want = append(findings, changed, failing), append(want, title)
+		}
+	}
+	run := Run{Snapshot: snapshot, Findings: findings, Checks: []*checks.Check{{ID: "drift"}}}
+	p := newPlanner(run, diagnose.Problem{Root: findings[0], Symptoms: []diagnose.Symptom{{Finding: findings[1]}}, Confidence: diagnose.Confirmed})
+	var got []string
+	for i, step := range p.cover(p.stepsOf(findings[0])) {
+		if got = append(got, step.What); step.Then != (i > 0) {
+			t.Errorf("%q is no part of the first repair", step.What)
+		}
+	}
+	slices.Sort(got)
+	if slices.Sort(want); !slices.Equal(got, want) {
+		t.Errorf("got the steps %q, want %q", got, want)
+	}
+}

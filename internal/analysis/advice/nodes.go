@@ -10,9 +10,14 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// Cover extends the repairs of one node to another that has the same problem, given that node's own steps. A repair
-// that is the same there gains the node. A different edit follows the first one.
+// Cover extends the repairs of one target to another that has the same problem, given that target's own steps.
 func Cover(at command.Place, steps, others []Step) []Step {
+	return coverObject(coverNode(at, steps, others), others)
+}
+
+// coverNode extends the repairs that are made on a node. A repair that is the same on the other node gains that node.
+// A different edit follows the first one.
+func coverNode(at command.Place, steps, others []Step) []Step {
 	steps = slices.Clone(steps)
 	for _, o := range slices.DeleteFunc(slices.Clone(others), func(o Step) bool { return !o.repeatable() }) {
 		if i := slices.IndexFunc(steps, o.sameElsewhere); i >= 0 {
@@ -21,7 +26,7 @@ func Cover(at command.Place, steps, others []Step) []Step {
 			s.Cost.Confined = s.Cost.Confined && o.Cost.Confined
 			s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, o.Cost.Restarts), cmp.Or(s.Cost.GivesUp, o.Cost.GivesUp)
 			s.reach(at)
-		} else if i := slices.IndexFunc(steps, Step.editsFile); i >= 0 && o.editsFile() && !slices.Contains(steps[i].Place.Nodes, o.Place.Nodes[0]) {
+		} else if i := slices.IndexFunc(steps, Step.editsFile); i >= 0 && o.editsFile() && steps[i].leavesOut(o) {
 			o.Then = true
 			steps = slices.Insert(steps, i+1, o)
 		}
@@ -42,6 +47,13 @@ func (s Step) sameElsewhere(o Step) bool {
 		same = slices.Equal(s.NodeEdit().Args(), o.NodeEdit().Args())
 	}
 	return same && o.repeatable() && s.What == o.What && slices.Equal(s.Needs, o.Needs)
+}
+
+// leavesOut reports whether another edit is on another node, or takes back a change in another file of the same node.
+func (s Step) leavesOut(o Step) bool {
+	own, other := s.NodeEdit(), o.NodeEdit()
+	isOtherFile := own.Kind != other.Kind || own.Name != other.Name
+	return !slices.Contains(s.Place.Nodes, o.Place.Nodes[0]) || (isOtherFile && other.Revert != nil)
 }
 
 func (s Step) editsFile() bool {

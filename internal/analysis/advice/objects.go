@@ -8,10 +8,10 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// CoverObject extends the repairs of one API object to another that has the same problem, given that object's steps.
+// coverObject extends the repairs of one API object to another that has the same problem, given that object's steps.
 // Each repair gains the same sort of edit of the other object. If the other object has no such edit, the first repair
 // that keeps its object gains the first such repair of the other.
-func CoverObject(steps, others []Step) []Step {
+func coverObject(steps, others []Step) []Step {
 	steps = slices.Clone(steps)
 	isCovered := false
 	for i := 0; i < len(steps); i++ {
