@@ -19,4 +19,4 @@ package setup
 import "github.com/ktriage/ktriage/checks"
 
 // All lists the checks of this package.
-var All = []*checks.Check{RBACDefaults, AddonDefaults, Changed}
+var All = []*checks.Check{RBACDefaults, AddonDefaults, Changed, OwnerPaused}

@@ -39,6 +39,8 @@
 // If the same check also warns about another namespace, it gets --wait-for CHECK@NAMESPACE.
 //
 // A chosen edit of an API object then gets that object's source, and what its owner does with the edit (owners.go).
+// If the owner would revert it, the repair becomes two: the change of the source, and the edit after a pause of the owner.
+// The pause comes first only in an outage (lasting.go).
 //
 // # What a revert restores
 //

@@ -9,24 +9,32 @@ import (
 )
 
 // addOwners makes each chosen edit of an API object say where that object comes from, and when its owner reverts the edit.
-// Only chosen steps are looked up, because that sends requests.
+// A repair that would not last becomes two choices (lasting.go). Only chosen steps are looked up, because that sends requests.
 func (p planner) addOwners(result *Result) {
-	if p.run.Owners == nil {
-		return
-	}
 	result.Steps = slices.Clone(result.Steps)
 	for i, step := range result.Steps {
-		e := editedObject(step)
-		if e == nil || !isRepair(step) || !ownerchain.Applies(e) {
-			continue
-		}
-		chain := p.run.Owners(e)
-		setOwner := func(s *advice.Step) { s.Source, s.Reverts = chain.Note(e), chain.Warning() }
-		setOwner(&result.Steps[i])
+		result.Steps[i] = p.withOwner(step)
 		if j := slices.IndexFunc(result.Options, step.IsSameAs); j >= 0 {
-			setOwner(&result.Options[j])
+			result.Options[j] = p.withOwner(result.Options[j])
 		}
 	}
+	result.Steps = p.withLastingRepairs(result.Steps, result.Options)
+}
+
+// ownersOf returns the edit of an API object that a repair's step makes, with its owners. The edit is nil if they are not looked up.
+func (p planner) ownersOf(s advice.Step) (*edit.Object, ownerchain.Chain) {
+	e := editedObject(s)
+	if p.run.Owners == nil || e == nil || !isRepair(s) || !ownerchain.Applies(e) {
+		return nil, ownerchain.Chain{}
+	}
+	return e, p.run.Owners(e)
+}
+
+func (p planner) withOwner(s advice.Step) advice.Step {
+	if e, chain := p.ownersOf(s); e != nil {
+		s.Source, s.Reverts, s.Lift = chain.Note(e), chain.Warning(), p.liftCommands(chain.Paused...)
+	}
+	return s
 }
 
 // editedObject returns the edit of an API object that a step makes, or leaves to the operator's editor. It may be nil.

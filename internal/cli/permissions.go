@@ -97,6 +97,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 			case format != "yaml" && format != "json":
 				return usererr.Usagef("-o %q: want json, or nothing", format)
 			}
+			needs = slices.DeleteFunc(needs, func(n permissions.Need) bool { return n.IsOptional })
 			return a.checkPermissions(cmd, &f, needs, format == "json")
 		},
 	}

@@ -22,6 +22,9 @@ func (p *Problem) bind(clusterID string) {
 	for _, steps := range [][]Remedy{p.Remedies, p.Chosen} {
 		for i := range steps {
 			steps[i].Command = command.Bind(steps[i].Command, clusterID)
+			for j, lift := range steps[i].Lift {
+				steps[i].Lift[j] = command.Bind(lift, clusterID)
+			}
 		}
 	}
 	if p.NextCommand != nil {

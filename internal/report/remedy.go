@@ -42,9 +42,11 @@ type Remedy struct {
 	Restarts string      `json:"restarts,omitempty"`
 	GivesUp  string      `json:"givesUp,omitempty"`
 	Undo     effect.Undo `json:"undo,omitempty"`
-	// Reverts says when the object's owner reverts the edit by itself, such as "Flux reverts this edit within 10m".
-	// It is empty unless the owner's settings say so.
+	// Reverts says that the object's owner reverts the edit by itself, or may, such as "Flux reverts this edit within 10m".
+	// It is empty if the edit lasts.
 	Reverts string `json:"reverts,omitempty"`
+	// Lift has the commands that end the pause of an owner which the step makes, or the earlier pauses that protect its edit.
+	Lift []string `json:"lift,omitempty"`
 	// Parts are those from which the title was joined. Older reports have none.
 	Parts *advice.Parts `json:"parts,omitempty"`
 
@@ -62,7 +64,7 @@ func NewRemedy(s advice.Step) Remedy {
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: string(s.Recipe), Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
-		Reverts: s.Reverts, Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
+		Reverts: s.Reverts, Lift: slices.Clone(s.Lift), Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {

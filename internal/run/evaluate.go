@@ -239,7 +239,7 @@ func (s Spec) primary(ctx context.Context) Result {
 		opts.Ahead, opts.Sampled, opts.Cut = stateFacts(cs, facts), s.judgeFirstSample(ctx, cs), s.shortcut.cut
 	}
 	began := time.Now()
-	c := collectors.Collect(ctx, s.withSteadyWrites(s.withHealthy()), s.Started, s.Window, opts, append(facts, s.More...)...)
+	c := collectors.Collect(ctx, s.withSteadyWrites(s.withPauses(s.withHealthy())), s.Started, s.Window, opts, append(facts, s.More...)...)
 	check := s.check
 	if c.WasCut {
 		check = s.checkKnown

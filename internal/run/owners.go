@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -38,6 +39,18 @@ func (s Spec) ownerLookup(ctx context.Context) func(*edit.Object) ownerchain.Cha
 		}
 		return t.chains[url]
 	}
+}
+
+// withPauses returns a source that also answers the search for ktriage's pauses. A replay has the captured answer, or none.
+func (s Spec) withPauses(src collectors.Source) collectors.Source {
+	return sourceFunc(func(ctx context.Context, r collectors.Request) (*collectors.Reply, error) {
+		if s.Replay != nil || !strings.HasPrefix(r.URL, ownerchain.PausesURL) {
+			return src.Fetch(ctx, r)
+		}
+		t := ownerTracer{spec: s, replies: map[string]apiReply{}}
+		found := ownerchain.FindPauses(func(path string) (any, *collectors.Gap) { return t.read(ctx, path) }, r.URL)
+		return answering(found).Fetch(ctx, r)
+	})
 }
 
 // chainURL is the request under which a capture stores the owners of an edit. It leaves out values, which may be redacted.

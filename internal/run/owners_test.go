@@ -3,6 +3,7 @@ package run
 import (
 	"bytes"
 	"context"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -96,10 +97,14 @@ func recordOwners(t *testing.T, script string, withOwners bool) (live, replayed 
 func TestARepairNamesItsSourceLiveAndInAReplay(t *testing.T) {
 	live, replayed := recordOwners(t, fluxWebhook(), true)
 	for _, rep := range []*report.Report{live, replayed} {
-		step := firstEdit(t, rep)
-		const source = "path ./prod of https://git.example.com/fleet at main@sha1:3f9c2ab1: "
-		if !strings.Contains(step.Parts.Source, source) || !strings.HasSuffix(step.Reverts, "within 20s") {
-			t.Errorf("got %q and %q", step.Parts.Source, step.Reverts)
+		namesSource := func(step report.Remedy) bool {
+			return strings.Contains(step.Parts.Source, "within 20s. Make the change in path ./prod of https://git.example.com/fleet at main@sha1:3f9c2ab1: ")
+		}
+		if steps := rep.Problems[0].Steps(); !slices.ContainsFunc(steps, namesSource) {
+			t.Errorf("got %+v", steps)
+		}
+		if pause := firstEdit(t, rep); !strings.Contains(pause.Command, "reconcile]=disabled") || len(pause.Lift) != 1 {
+			t.Errorf("got %+v", pause)
 		}
 	}
 }
@@ -109,7 +114,7 @@ func TestUnreadOwnersAreNamedAndGiveNoUnknown(t *testing.T) {
 	denied, _ := recordOwners(t, fluxWebhook()+kustomizationFile+"gap: forbidden: no\n", true)
 	for reason, rep := range map[string]*report.Report{"this run does not have it": old, "forbidden": denied} {
 		step := firstEdit(t, rep)
-		if !strings.HasSuffix(step.Parts.Source, "could not read Kustomization cd/infra ("+reason+")") || step.Reverts != "" {
+		if !strings.HasSuffix(step.Parts.Source, "could not read Kustomization cd/infra ("+reason+")") || step.Reverts != "Flux may revert this edit" {
 			t.Errorf("got %q and %q", step.Parts.Source, step.Reverts)
 		}
 		if rep.Totals != readable.Totals {

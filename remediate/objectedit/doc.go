@@ -21,6 +21,8 @@
 //   - The change acts later or on clients. Examples are a liveness probe, a lower limit, a port, a preStop hook and a pod
 //     label.
 //
+// A pause of Argo CD or Flux changes no pod, so neither a rollout nor the exercises below are part of its verification.
+//
 // An undo of a workload is not verified if its rollout stalls for 30 seconds or is incomplete at the timeout.
 //
 // # Services and DNS

@@ -210,7 +210,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 		p.Notes = append(p.Notes, warnings...)
 		changes = append(changes, objectChange{x, now, next})
 		e.bind(&p.Binding, x, now, d)
-		if x.Released {
+		if x.Released || x.onlyPauses() {
 			continue
 		}
 		if old, w := workloadOf(now), workloadOf(next); old != nil && w != nil {

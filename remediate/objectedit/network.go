@@ -74,6 +74,9 @@ func (n *network) namespace() string { return n.providers[0].Metadata.Namespace 
 // planExercises finds out whether the edit concerns Services or DNS, and announces their tests in the preview. It creates nothing.
 func (e *Edit) planExercises(ctx context.Context, d txn.Direction, preview *txn.Preview) error {
 	x := e.Objects[0]
+	if x.onlyPauses() {
+		return nil
+	}
 	if e.network == nil {
 		providers := e.providersOf(ctx, x)
 		if len(providers) == 0 {

@@ -30,6 +30,8 @@ var actingAtOnce = []string{
 // holdTime returns how long all must stay well after a write, if there is no trouble from the start.
 func (e *Edit) holdTime() time.Duration {
 	switch {
+	case e.Pace != Alone && e.Objects[0].onlyPauses(): // the outage goes on until the next step, whose owner is then watched
+		return settle / 10
 	case e.Pace == Alone, e.network != nil, slices.ContainsFunc(e.Objects, (*object).mayActLate):
 		return settle
 	case e.Pace == BeforeEdit && !slices.ContainsFunc(e.Objects, (*object).stays): // without a webhook or policy, no further request fails

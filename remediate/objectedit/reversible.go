@@ -83,7 +83,7 @@ func (x *object) changedOutside(fields ...string) []string {
 
 // uncertainFields lists the fields of the edit that are not known to be reversible.
 func (x *object) uncertainFields() []string {
-	if x.Before == nil || x.After == nil { // only what holds no data is created or deleted
+	if x.Before == nil || x.After == nil || x.onlyPauses() { // only what holds no data is created or deleted
 		return nil
 	}
 	return x.changedOutside(slices.Concat(reversibleFields[kindOf(x.Before)], reversibleFields[meta(x.Before).GroupVersionKind().Group])...)

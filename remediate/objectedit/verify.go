@@ -129,7 +129,7 @@ func (e *Edit) accept(d txn.Direction, p progress, seen signs) error {
 	}
 	switch fields := e.Objects[0].uncertainFields(); {
 	case len(reasons) > 0:
-	case d == txn.Forward:
+	case d == txn.Forward && !e.Objects[0].onlyPauses():
 		if reason := cmp.Or(e.doubt, e.notExercised(p, seen)); reason != "" {
 			return &txn.NotVerified{Reasons: []string{reason}, IsOnlyUntested: e.doubt == ""}
 		}
@@ -156,6 +156,8 @@ func (e *Edit) check(ctx context.Context, d txn.Direction) progress {
 	}
 	w := workloadOf(now)
 	switch {
+	case e.last().onlyPauses():
+		return progress{}
 	case w == nil:
 		phase, _, _ := unstructured.NestedString(now, "status", "phase")
 		claim, _, _ := unstructured.NestedString(now, "spec", "claimRef", "name")

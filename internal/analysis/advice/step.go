@@ -59,8 +59,10 @@ type Step struct {
 	Cost        effect.Cost
 	// Source says where a lasting change is made, if a distribution or a tool would revert this one.
 	Source string
-	// Reverts says when the object's owner reverts the edit by itself. It is empty unless the owner's settings say so.
+	// Reverts says that the object's owner reverts the edit by itself, or may. It is empty if the edit lasts.
 	Reverts string
+	// Lift has the commands that end the pause which the step makes, or the earlier pauses that protect its edit.
+	Lift []string
 	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool
 	// Grounds say why the planner has proposed it.

@@ -10,19 +10,36 @@ import (
 // Source: autoSync in argoproj/argo-cd, controller/appcontroller.go.
 func (t *tracer) application(link *Link, app *object) Fate {
 	locateApplication(link, app)
-	isAutomated := value(app.Object, "spec.syncPolicy.automated") != nil && value(app.Object, "spec.syncPolicy.automated.enabled") != false
 	ignored := argoIgnoreRules(app)
 	switch {
 	case t.isDroppedBy(app):
 		return disowned
-	case app.GetAnnotations()["argocd.argoproj.io/skip-reconcile"] == "true":
+	case app.GetAnnotations()[skipReconcileAnnotation] == "true":
 		return t.unlessSpared(AtRisk, "once skip-reconcile is removed", ignored)
-	case !isAutomated:
+	case !isAutomated(app):
 		return t.unlessSpared(AtRisk, "at the next manual sync", ignored)
-	case value(app.Object, "spec.syncPolicy.automated.selfHeal") != true:
+	case value(app.Object, automatedPath+".selfHeal") == true:
+	case hasUnsyncedRevision(app):
+		return t.unlessSpared(Reverted, "within seconds, because there was a commit since its last sync", ignored)
+	default:
 		return t.unlessSpared(AtRisk, "at the next sync, such as after a new commit", ignored)
 	}
 	return t.unlessSpared(Reverted, "within seconds, or 5 minutes if self-healing backs off", ignored)
+}
+
+func isAutomated(app *object) bool {
+	return value(app.Object, automatedPath) != nil && value(app.Object, automatedPath+".enabled") != false
+}
+
+// hasUnsyncedRevision reports whether a commit that changed none of an Application's objects came after its last sync.
+// Any drift then starts an automated sync. Source: alreadyAttemptedSync in argoproj/argo-cd, controller/appcontroller.go.
+func hasUnsyncedRevision(app *object) bool {
+	revisions := func(path string) []string {
+		return append(texts(app.Object, path+".revisions"), text(app.Object, path+".revision"))
+	}
+	const last = "status.operationState.syncResult"
+	skipsOtherPaths := app.GetAnnotations()["argocd.argoproj.io/manifest-generate-paths"] != ""
+	return value(app.Object, last) != nil && !skipsOtherPaths && !slices.Equal(revisions(last), revisions("status.sync"))
 }
 
 // isDroppedBy reports whether an Application would prune the object, because its source no longer has it.

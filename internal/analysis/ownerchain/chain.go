@@ -1,4 +1,5 @@
 // Package ownerchain follows an edited API object to where it comes from, and says whether the edit will be reverted.
+// It also finds the narrowest [Pause] that protects the edit, and the pauses of ktriage that are still in force.
 //
 // [Trace] reads the object, its controllers, and the objects of Argo CD and Flux, until it reaches a repository, a Helm
 // release or an object without an owner. It never reads a Secret. Its result has only what a step prints, so a capture
@@ -7,6 +8,7 @@ package ownerchain
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/edit"
@@ -20,6 +22,11 @@ type Chain struct {
 	Kind string `json:"kind,omitempty"`
 	// Fate is what the nearest owner does with the edit.
 	Fate Fate `json:"fate,omitzero"`
+	// Pauses keep that owner from reverting the edit, in the order in which to make them. NoPause says why none would.
+	Pauses  []Pause `json:"pauses,omitempty"`
+	NoPause string  `json:"noPause,omitempty"`
+	// Paused are the pauses that protect the edit already.
+	Paused []Pause `json:"paused,omitempty"`
 	// Unread names the object at which the look-up stopped, with the reason.
 	Unread string `json:"unread,omitempty"`
 }
@@ -44,17 +51,39 @@ type Outcome string
 // The outcomes.
 const (
 	Reverted Outcome = "reverted" // the owner's settings say that it puts the fault back by itself
-	AtRisk   Outcome = "at risk"  // it may do so, or does at an upgrade, a sync or the end of a pause
+	Likely   Outcome = "likely"   // it is a controller that may do so at any time, and has no settings to read
+	AtRisk   Outcome = "at risk"  // it does so at an upgrade, a sync or the end of a pause
 	Kept     Outcome = "kept"
 	Disowned Outcome = "disowned" // the object still has the owner's marks, but its source no longer has the object
 )
 
-// Warning returns the clause that says when the owner reverts the edit by itself, or "" if its settings do not say that.
+const mayRevert = "may revert this edit"
+
+// Warning returns the clause that says that the owner reverts the edit by itself, or may. It is empty if the edit lasts.
 func (c Chain) Warning() string {
-	if c.Fate.Outcome != Reverted || len(c.Links) == 0 {
+	if len(c.Links) == 0 || !slices.Contains([]Outcome{Reverted, Likely, ""}, c.Fate.Outcome) {
 		return ""
 	}
-	return string(c.Links[0].Tool) + " " + c.Fate.Clause
+	return string(c.Links[0].Tool) + " " + cmp.Or(c.Fate.Clause, mayRevert)
+}
+
+// NeedsSource reports whether the change belongs in the source, because the owner will revert the edit, or is an operator.
+func (c Chain) NeedsSource() bool {
+	isOperator := c.Fate.Outcome == Likely && (c.Links[0].Object.Name != "" || c.Links[0].Tool == ownership.OLM)
+	return c.Fate.Outcome == Reverted || isOperator
+}
+
+// WhilePaused returns the chain as it is after its Pauses.
+func (c Chain) WhilePaused() Chain {
+	c.Fate = Fate{AtRisk, "brings the fault back when the pause is lifted, unless the source is corrected"}
+	return c
+}
+
+func describeOwner(link Link) string {
+	if link.Object.Name != "" {
+		return link.Object.String()
+	}
+	return string(link.Tool)
 }
 
 // Note returns what the step of an edit must add about its owner, or "" if there is none.
@@ -70,12 +99,15 @@ func (c Chain) Note(e *edit.Object) string {
 	case owner.Object.Name != "":
 		who += " (" + owner.Object.String() + ")"
 	}
-	sentences := []string{ownership.NoteLead + who + ", which " + cmp.Or(c.Fate.Clause, "may revert this edit")}
+	sentences := []string{ownership.NoteLead + who + ", which " + cmp.Or(c.Fate.Clause, mayRevert)}
 	if c.Fate.Outcome != Disowned {
 		sentences = append(sentences, "Make the change in "+c.place()+c.describe(e))
 	}
 	if c.Unread != "" {
 		sentences = append(sentences, "ktriage could not read "+c.Unread)
+	}
+	if c.NoPause != "" {
+		sentences = append(sentences, "ktriage offers no pause, because "+c.NoPause)
 	}
 	return strings.Join(sentences, ". ")
 }
@@ -93,6 +125,7 @@ const longestValue = 120
 
 // describe lists the fields of an edit with their new values, after a colon.
 func (c Chain) describe(e *edit.Object) string {
+	object := ownership.Ref{Kind: cmp.Or(c.Kind, e.Resource), Namespace: e.Namespace, Name: e.Name}.String()
 	var clauses []string
 	for _, change := range e.Changes {
 		value := change.Value
@@ -101,7 +134,7 @@ func (c Chain) describe(e *edit.Object) string {
 		}
 		switch change.Op {
 		case edit.Delete:
-			clauses = append(clauses, "remove "+cmp.Or(c.Kind, e.Resource)+" "+e.Name)
+			return ": remove " + object
 		case edit.Set, edit.SetInFile:
 			clauses = append(clauses, "set "+change.Name+" to "+value)
 		case edit.Append:
@@ -115,5 +148,5 @@ func (c Chain) describe(e *edit.Object) string {
 	if len(clauses) == 0 {
 		return ""
 	}
-	return ": " + strings.Join(clauses, ", and ")
+	return ": " + strings.Join(clauses, ", and ") + " in " + object
 }

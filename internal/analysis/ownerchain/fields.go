@@ -1,6 +1,7 @@
 package ownerchain
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -41,26 +42,36 @@ var (
 	imperative = []string{"kubectl-edit", "kubectl-patch", "kubectl-set", "kubectl-label", "kubectl-annotate", "kubectl-rollout"}
 )
 
+// ownManager is the field manager of ktriage's writes.
+const ownManager = "ktriage"
+
+// isApplier reports whether an entry is that of an owner that uses server-side apply. An operator's has the ownerReferences.
+func isApplier(e metav1.ManagedFieldsEntry) bool {
+	isOfOperator := e.FieldsV1 != nil && bytes.Contains(e.FieldsV1.GetRawBytes(), []byte(`"f:ownerReferences"`))
+	return e.Operation == metav1.ManagedFieldsOperationApply && (isOfOperator || slices.Contains(appliers, e.Manager))
+}
+
+func isImperative(e metav1.ManagedFieldsEntry) bool { return slices.Contains(imperative, e.Manager) }
+
+// isRecorded reports whether managedFields has all that an object's source sets. A client-side apply records only what it has changed.
+func isRecorded(o *object) bool { return slices.ContainsFunc(o.GetManagedFields(), isApplier) }
+
+// managers returns the entries of managedFields that have the field.
+func (p changedPath) managers(o *object) []metav1.ManagedFieldsEntry {
+	return slices.DeleteFunc(o.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		var set map[string]any
+		return e.FieldsV1 == nil || json.Unmarshal(e.FieldsV1.GetRawBytes(), &set) != nil || !p.isIn(set, o)
+	})
+}
+
 // isFromSource reports whether the present value of the field may come from the owner's source. Otherwise the edit adds
 // a field, which the owner leaves alone, or takes back a change that was made in the cluster.
 func (p changedPath) isFromSource(o *object) bool {
-	entries := o.GetManagedFields()
-	isApplier := func(e metav1.ManagedFieldsEntry) bool {
-		return e.Operation == metav1.ManagedFieldsOperationApply && slices.Contains(appliers, e.Manager)
+	isOfSource := func(e metav1.ManagedFieldsEntry) bool { return e.Subresource == "" && !isImperative(e) }
+	if isRecorded(o) { // an undo puts the source's value back
+		isOfSource = func(e metav1.ManagedFieldsEntry) bool { return isApplier(e) || e.Manager == ownManager }
 	}
-	// Server-side apply records all that the source sets. A client-side apply records only what it has changed.
-	isRecorded := slices.ContainsFunc(entries, isApplier)
-	for _, e := range entries {
-		isOfSource := e.Subresource == "" && !slices.Contains(imperative, e.Manager)
-		if isRecorded {
-			isOfSource = isApplier(e) || e.Manager == "ktriage" // an undo puts the source's value back
-		}
-		var set map[string]any
-		if isOfSource && e.FieldsV1 != nil && json.Unmarshal(e.FieldsV1.GetRawBytes(), &set) == nil && p.isIn(set, o) {
-			return true
-		}
-	}
-	return len(entries) == 0
+	return len(o.GetManagedFields()) == 0 || slices.ContainsFunc(p.managers(o), isOfSource)
 }
 
 // isIn reports whether a manager's field set has the field, or an atomic value that contains it.
@@ -73,7 +84,7 @@ func (p changedPath) isIn(set map[string]any, o *object) bool {
 		if set, found = member(set, step); !found {
 			return false
 		}
-		if len(set) == 0 {
+		if len(set) == 0 && (p.Path[0].Key != "metadata" || i == len(p.Path)-1) { // labels and annotations are never atomic
 			present, _ := p.Path[:i+1].Get(o.Object)
 			fields, isMap := present.(map[string]any)
 			return !isMap || len(fields) > 0 // such as "resources: {}", to which others can add

@@ -14,17 +14,24 @@ func (t *tracer) kustomization(link *Link, k *object) Fate {
 	repository, revision := t.fluxSource(k, "spec.sourceRef")
 	revision = cmp.Or(text(k.Object, "status.lastAppliedRevision"), revision)
 	link.Source, link.IsRepository = inRepository(text(k.Object, "spec.path"), repository, revision), true
-	const policy = "kustomize.toolkit.fluxcd.io/ssa"
 	ignored := fluxIgnoreRules(k, "spec.ignore")
 	switch {
 	case t.isMissingFromInventory(k):
 		return disowned
-	case t.isMarked("kustomize.toolkit.fluxcd.io/reconcile", "disabled"), t.isMarked(policy, "Ignore"), t.isMarked(policy, "IfNotPresent"):
-		return Fate{Kept, "is told to skip this object, and so keeps this edit"}
+	case t.isSkipped():
+		return skipped
 	case value(k.Object, "spec.suspend") == true:
 		return t.unlessSpared(AtRisk, "once it is no longer suspended", ignored)
 	}
 	return t.unlessSpared(Reverted, "within "+intervalOf(k), ignored)
+}
+
+var skipped = Fate{Kept, "is told to skip this object, and so keeps this edit"}
+
+// isSkipped reports whether the edited object tells its Kustomization not to apply it.
+func (t *tracer) isSkipped() bool {
+	const policy = "kustomize.toolkit.fluxcd.io/ssa"
+	return t.isMarked(skipAnnotation, "disabled") || t.isMarked(policy, "Ignore") || t.isMarked(policy, "IfNotPresent")
 }
 
 // helmRelease locates the chart of a Flux HelmRelease, and returns what the HelmRelease does with the edit.

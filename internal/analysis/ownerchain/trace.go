@@ -1,6 +1,7 @@
 package ownerchain
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,8 +21,8 @@ var untraced = []string{"Pod", "Node", "Lease", "Job"}
 // Applies reports whether [Trace] can tell more about an edit than its own Owner does.
 func Applies(e *edit.Object) bool {
 	kind, isKnown := objects.ForResource(e.Resource)
-	creates := slices.ContainsFunc(e.Changes, func(c edit.Change) bool { return c.Op == edit.Create })
-	return isKnown && e.Name != "" && !slices.Contains(untraced, kind.Name) && !creates && !e.IsLeftover
+	createsOrLifts := slices.ContainsFunc(e.Changes, func(c edit.Change) bool { return c.Op == edit.Create || c.Name == labelPath })
+	return (isKnown || e.Owner.Tool != "") && e.Name != "" && !slices.Contains(untraced, kind.Name) && !createsOrLifts && !e.IsLeftover
 }
 
 // A tracer follows the owners of one edit.
@@ -36,7 +37,10 @@ type tracer struct {
 // Trace returns the owners of the object of an edit, for which [Applies] must hold.
 // If the object cannot be read, it starts from the owner that the diagnosis saw.
 func Trace(read Reader, e *edit.Object) Chain {
-	kind, _ := objects.ForResource(e.Resource)
+	kind, isKnown := objects.ForResource(e.Resource)
+	if !isKnown {
+		return Chain{Links: []Link{{Owner: e.Owner}}, Fate: usualFates[e.Owner.Tool]}
+	}
 	ref := ownership.Ref{Group: kind.Group(), Kind: kind.Name, Namespace: e.Namespace, Name: e.Name}
 	t := tracer{read: read, edit: e, ref: ref, live: &object{}}
 	owner := e.Owner
@@ -47,6 +51,7 @@ func Trace(read Reader, e *edit.Object) Chain {
 		link, fate, next := t.follow(owner)
 		if len(t.chain.Links) == 0 {
 			t.chain.Kind, t.chain.Fate = kind.Name, fate
+			t.protect(link.Object, next)
 		} else if fate.Outcome == Disowned {
 			break
 		}
@@ -87,28 +92,31 @@ func (t *tracer) hasMachines() bool {
 
 // usualFates are those of the tools that have no settings to read.
 var usualFates = map[ownership.Tool]Fate{
-	ownership.Controller:   {AtRisk, "probably reverts this edit when it next reconciles"},
-	ownership.OLM:          {AtRisk, "probably reverts this edit when it next reconciles"},
-	ownership.AddonManager: {AtRisk, "reverts this edit within about a minute, if it runs in this cluster"},
+	ownership.Controller:   {Likely, "probably reverts this edit when it next reconciles"},
+	ownership.OLM:          {Likely, "probably reverts this edit when it next reconciles"},
+	ownership.AddonManager: {Likely, "reverts this edit within about a minute, if it runs in this cluster"},
 	ownership.K3s:          {AtRisk, "can revert this edit when a server starts, or the manifest changes"},
 	ownership.Helm:         {AtRisk, "keeps this edit only until the next upgrade or rollback"},
 	ownership.EKS:          {AtRisk, "can revert this edit when the add-on is updated"},
 	ownership.Kubespray:    {AtRisk, "reverts this edit when its playbook next runs"},
-	ownership.ClusterAPI:   {AtRisk, "can set the image again when it next reconciles"},
+	ownership.ClusterAPI:   {Likely, "can set the image again when it next reconciles"},
 }
 
 // follow reads an owner's object. It returns nil for that object if there is none, or it cannot be read.
 func (t *tracer) follow(owner ownership.Owner) (Link, Fate, *object) {
 	link, fate := Link{Owner: owner}, usualFates[owner.Tool]
-	if owner.Tool == ownership.APIServer {
+	switch {
+	case owner.Tool == ownership.APIServer:
 		fate = t.defaultsFate()
+	case owner.Tool == ownership.Controller, owner.Tool == ownership.K3s && owner.Object.Name != "":
+		fate = t.controllerFate()
 	}
 	if owner.Object.Name == "" {
 		return link, fate, nil
 	}
 	o := t.readOwner(owner.Object)
 	if o == nil {
-		return link, fate, nil
+		return link, cmp.Or(fate, t.unreadFate(owner)), nil
 	}
 	link.Object.Namespace = o.GetNamespace()
 	switch {
@@ -149,6 +157,33 @@ func (t *tracer) defaultsFate() Fate {
 	return Fate{Reverted, "reverts this edit within a minute"}
 }
 
+// controllerFate is that of an object with a parent. An operator that does not use server-side apply may also remove an added field.
+func (t *tracer) controllerFate() Fate {
+	paths := changedPaths(t.edit)
+	mayBeSet := func(p changedPath) bool {
+		isShown := isRecorded(t.live) || slices.ContainsFunc(p.managers(t.live), isImperative)
+		return !isShown || p.isFromSource(t.live)
+	}
+	switch {
+	case t.ref.Kind == "PersistentVolumeClaim" && !t.deletes():
+		return Fate{AtRisk, "can bring the fault back if it creates the claim again"}
+	case t.deletes(), len(paths) == 0, slices.ContainsFunc(paths, mayBeSet):
+		return usualFates[ownership.Controller]
+	}
+	return notFromSource
+}
+
+// unreadFate is what the edited object shows by itself, if its owner's settings cannot be read. That is usually nothing.
+func (t *tracer) unreadFate(owner ownership.Owner) Fate {
+	if owner.Object.GroupKind() == ownership.Kustomization && t.isSkipped() {
+		return skipped
+	}
+	if fate := t.unlessSpared("", "", nil); fate.Outcome == Kept {
+		return fate
+	}
+	return Fate{}
+}
+
 func (t *tracer) deletes() bool {
 	return slices.ContainsFunc(t.edit.Changes, func(c edit.Change) bool { return c.Op == edit.Delete })
 }
@@ -165,7 +200,7 @@ func (t *tracer) unlessSpared(outcome Outcome, when string, ignored []ignoreRule
 	}
 	paths = slices.DeleteFunc(paths, func(p changedPath) bool { return !p.isFromSource(t.live) })
 	if len(paths) == 0 {
-		return Fate{Kept, "did not set what this edit changes, and so will not put the fault back"}
+		return notFromSource
 	}
 	if !slices.ContainsFunc(paths, func(p changedPath) bool { return !p.isIgnored(t.live, ignored) }) {
 		return Fate{AtRisk, "ignores changes of this field, but can overwrite it when the source changes"}
@@ -173,4 +208,7 @@ func (t *tracer) unlessSpared(outcome Outcome, when string, ignored []ignoreRule
 	return Fate{outcome, "reverts this edit " + when}
 }
 
-var disowned = Fate{Disowned, "no longer has it in its source, and so will not revert this edit"}
+var (
+	disowned      = Fate{Disowned, "no longer has it in its source, and so will not revert this edit"}
+	notFromSource = Fate{Kept, "did not set what this edit changes, and so will not put the fault back"}
+)

@@ -141,7 +141,7 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		{"removed from Git", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", commit)), Disowned, "will not revert"},
 		{"outdated inventory", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", "newer")), Reverted, "10m"},
 		{"unreadable settings", flux(ofKustomization, "", "").with(kustomizations, forbidden), "", "may revert this edit. Make the change in " +
-			"the source of Kustomization cd/apps: set " + cpuPath + " to 1. ktriage could not read Kustomization cd/apps (forbidden)"},
+			"the source of Kustomization cd/apps: set " + cpuPath + " to 1 in Deployment shop/web. ktriage could not read Kustomization cd/apps (forbidden)"},
 		{"missing repository", flux(ofKustomization, "", "").with(repositories, ""), Reverted, "path ./prod of GitRepository cd/fleet"},
 
 		{"HelmRelease", helmRelease(""), AtRisk, "at the next upgrade of the release. Make the change in the values of HelmRelease cd/web " +
@@ -158,11 +158,11 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		{"Argo CD runs elsewhere", cluster{deployments: deployment(ofApplication)}, "", "Application shop (it is not in this cluster)"},
 		{"copied tracking ID", argo(strings.Replace(ofApplication, "Deployment", "Service", 1), selfHeals, ""), "", ""},
 
-		{"operator", flux(ofParent, "", "").with(databases, "{metadata: {name: orders, namespace: shop, "+ofKustomization+"}}"), AtRisk,
+		{"operator", flux(ofParent, "", "").with(databases, "{metadata: {name: orders, namespace: shop, "+ofKustomization+"}}"), Likely,
 			"Make the change in Database shop/orders, which comes from " + inFleet},
-		{"cycle", cluster{deployments: deployment(ofParent), databases: "{metadata: {name: orders, namespace: shop, " + ofParent + "}}"}, AtRisk, "Database"},
+		{"cycle", cluster{deployments: deployment(ofParent), databases: "{metadata: {name: orders, namespace: shop, " + ofParent + "}}"}, Likely, "Database"},
 		{"owned by a Secret", cluster{deployments: deployment("ownerReferences: [{apiVersion: v1, kind: Secret, name: s, controller: true}]")},
-			AtRisk, "does not read that kind"},
+			Likely, "does not read that kind"},
 		{"Helm", cluster{deployments: deployment("annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}")},
 			AtRisk, "next upgrade or rollback. Make the change in the values of release shop/web"},
 		{"nobody", cluster{deployments: deployment("")}, "", ""},
@@ -173,7 +173,8 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		if chain.Fate.Outcome != c.outcome || !strings.Contains(note, c.note) || (note == "") != (c.note == "") {
 			t.Errorf("%s: got %q and %q, want %q and %q", c.name, chain.Fate.Outcome, note, c.outcome, c.note)
 		}
-		if (chain.Warning() != "") != (c.outcome == Reverted) {
+		lasts := c.note == "" || c.outcome == AtRisk || c.outcome == Kept || c.outcome == Disowned
+		if (chain.Warning() == "") != lasts {
 			t.Errorf("%s: got the warning %q", c.name, chain.Warning())
 		}
 	}

@@ -4,8 +4,11 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/setup"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/rights"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/judge/trace"
 	"github.com/ktriage/ktriage/internal/model/activity"
@@ -29,5 +32,12 @@ func ForChecks(chosen []*checks.Check, namespaces ...string) []Need {
 			User{Name: "leads for a recurring problem (optional)", Facts: []collectors.Any{activity.CronJobs}},
 			User{Name: "ktriage pending", Facts: slices.Concat(pending.Facts(), pending.SchedulerFacts())})
 	}
-	return Of(users, namespaces...)
+	needs := Of(users, namespaces...)
+	if slices.ContainsFunc(chosen, func(c *checks.Check) bool { return c.ID == setup.OwnerPaused.ID }) {
+		for _, kind := range ownerchain.PausableKinds {
+			right := rights.Right{Verb: "list", Group: kind.Group, Resource: ownerchain.ResourceOf(kind)}
+			needs = append(needs, Need{Right: right, By: []string{string(setup.OwnerPaused.ID) + " (optional)"}, IsOptional: true})
+		}
+	}
+	return needs
 }

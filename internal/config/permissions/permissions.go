@@ -30,6 +30,8 @@ type Need struct {
 	rights.Right
 	By     []string
 	Writes bool // it is for writing, which is asked for by a flag alone
+	// IsOptional says that only some clusters have the resource, and that no check is unknown without it. A review leaves it out.
+	IsOptional bool
 }
 
 // EKS are the rights to the metrics that only EKS shows there. No other cluster has

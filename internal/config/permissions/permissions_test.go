@@ -38,6 +38,7 @@ func TestEveryFactAsksTheModel(t *testing.T) {
 		fallbacks = append(fallbacks, "published.certificates", "published.kine-compactions", "published.kine-latency", "published.snapshots", "published.operators")
 		// On a large cluster, these list some pods in place of the list of all pods, whose permission covers them.
 		fallbacks = append(fallbacks, "rollouts.unready-pods-of-deployments", "rollouts.unready-pods-of-statefulsets", "rollouts.unready-pods-of-daemonsets")
+		fallbacks = append(fallbacks, "owners.pauses") // the run answers it, and ForChecks adds the permissions for that
 		if f.Asks() && !slices.Contains(fallbacks, f.Name()) && len(f.Requests(walk.Snapshot())) == 0 {
 			t.Errorf("fact %s asks for nothing of model.txtar: give the model what it asks about", f.Name())
 		}

@@ -81,7 +81,7 @@ rules:
 - apiGroups: ["apiextensions.k8s.io"]
   resources: ["customresourcedefinitions"]
   verbs: ["list"]
-# apiserver-log-apiservice, apiservice-cert, apiservice-flapping, apiservice-unavailable and 11 more
+# apiserver-log-apiservice, apiservice-cert, apiservice-flapping, apiservice-unavailable and 12 more
 - apiGroups: ["apiregistration.k8s.io"]
   resources: ["apiservices"]
   verbs: ["list"]
@@ -231,6 +231,18 @@ rules:
 # admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-config-drift and 249 more
 - nonResourceURLs: ["/version"]
   verbs: ["get"]
+# setup-owner-paused (optional)
+- apiGroups: ["argoproj.io"]
+  resources: ["applications"]
+  verbs: ["list"]
+# setup-owner-paused (optional)
+- apiGroups: ["helm.toolkit.fluxcd.io"]
+  resources: ["helmreleases"]
+  verbs: ["list"]
+# setup-owner-paused (optional)
+- apiGroups: ["kustomize.toolkit.fluxcd.io"]
+  resources: ["kustomizations"]
+  verbs: ["list"]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

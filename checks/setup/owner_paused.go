@@ -1,0 +1,64 @@
+package setup
+
+import (
+	_ "embed"
+	"path"
+	"strings"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
+	"github.com/ktriage/ktriage/internal/model/ownership"
+)
+
+//go:embed owner_paused.md
+var ownerPausedDoc string
+
+// OwnerPaused reports the pauses of Argo CD and Flux that ktriage fix has made, until they are lifted.
+var OwnerPaused = &checks.Check{
+	ID:        "setup-owner-paused",
+	Component: collectors.Cluster,
+	Title:     "ktriage fix has left no pause of Argo CD or Flux",
+	Doc:       ownerPausedDoc,
+	Observes:  condition.Hazard,
+	Needs:     []collectors.Any{ownerchain.OwnPauses},
+	Remedies:  []checks.Remedy{correctSource},
+	Run:       ownerPaused,
+}
+
+// correctSource has no command, so that no plan lifts a pause and brings the fault back.
+var correctSource = checks.Remedy{
+	Title: "make the emergency edit in the source too; otherwise the fault comes back when the pause is lifted",
+	Risk:  checks.Disruptive,
+}
+
+func ownerPaused(p *checks.Pass) {
+	all := collectors.Target{Component: collectors.Cluster}
+	found, gap := checks.One(p, ownerchain.OwnPauses)
+	switch {
+	case gap != nil:
+		p.Nothing(all, "no pauses were looked for: %s", collectors.Quotation(gap.Detail))
+	case len(found.Unread) > 0:
+		p.Nothing(all, "pauses were not looked for on these kinds: %s", checks.List(found.Unread, 3))
+	case len(found.Pauses) == 0:
+		p.OK(all, "no pause of ktriage fix is in force")
+	}
+	steps := []checks.Remedy{correctSource} // the findings can become one problem, which shows the steps of only one
+	for _, pause := range found.Pauses {
+		steps = append(steps, checks.Remedy{
+			Title: "lift the pause of " + pause.Object.String(), Action: pause.LiftingEdit(),
+			Then: true, Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
+		})
+	}
+	for _, pause := range found.Pauses {
+		o, tool := pause.Object, ownership.Flux
+		if o.GroupKind() == ownership.Application {
+			tool = ownership.ArgoCD
+		}
+		target := collectors.Target{Component: collectors.Cluster, Name: path.Join("pause", strings.ToLower(o.Kind), o.Namespace, o.Name)}
+		p.Warn(target, "is still paused for an emergency edit of ktriage fix, so %s does not sync it", tool).
+			SaidOf(condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}).OnlyRemedy(steps...)
+	}
+}

@@ -1,0 +1,121 @@
+package ownerchain
+
+import (
+	"encoding/json"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/model/ownership"
+)
+
+// PausableKinds are the owners that ktriage can pause.
+var PausableKinds = []schema.GroupKind{ownership.Application, ownership.HelmRelease, ownership.Kustomization}
+
+// ResourceOf returns the resource of one of the [PausableKinds].
+func ResourceOf(kind schema.GroupKind) string { return strings.ToLower(kind.Kind) + "s" }
+
+// skippableKinds may get a pause of their own under a Kustomization. Each costs a list in every run on a cluster with Flux.
+// The checks list them too, so they need no further permission.
+var skippableKinds = []string{
+	"APIService", "CronJob", "DaemonSet", "Deployment", "MutatingWebhookConfiguration", "Namespace", "ResourceQuota", "Service",
+	"StatefulSet", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
+}
+
+// PausesURL is the request that a run answers with [FindPauses], so that a capture has only the result.
+const PausesURL = "config:/owners/pauses"
+
+// Found is the result of a search for ktriage's pauses.
+type Found struct {
+	// Pauses has a parent after its child. A resumed parent would resume the child, and leave its label.
+	Pauses []Pause `json:"pauses,omitempty"`
+	// Unread has the kinds that could not be listed, each with the reason.
+	Unread []string `json:"unread,omitempty"`
+}
+
+// OwnPauses has the pauses of ktriage that are in force. It sends no request on a cluster without Argo CD and Flux.
+var OwnPauses = &collectors.Fact[Found]{
+	ID:    "owners.pauses",
+	Doc:   "the pauses of Argo CD and Flux that ktriage fix has made, and that nobody has lifted",
+	Needs: []collectors.Any{webhooks.Registered},
+	Targets: func(s *collectors.Snapshot) ([]collectors.Target, error) {
+		if _, gap := webhooks.Registered.One(s); gap != nil {
+			return nil, gap
+		}
+		return []collectors.Target{{Component: collectors.Cluster}}, nil
+	},
+	Ask: func(s *collectors.Snapshot, _ collectors.Target) []collectors.Request {
+		registered, _ := webhooks.Registered.One(s)
+		var groups []string
+		for name := range registered {
+			_, group, _ := strings.Cut(name, ".")
+			if slices.ContainsFunc(PausableKinds, func(kind schema.GroupKind) bool { return kind.Group == group }) {
+				groups = append(groups, group)
+			}
+		}
+		if len(groups) == 0 {
+			return nil
+		}
+		slices.Sort(groups)
+		return []collectors.Request{{Verb: collectors.Get, URL: PausesURL + "?groups=" + strings.Join(slices.Compact(groups), ",")}}
+	},
+	Read: func(replies []collectors.Answered) (found Found, err error) {
+		if len(replies) == 0 {
+			return found, collectors.Gapf(collectors.OutOfScope, "the cluster has neither Argo CD nor Flux")
+		}
+		err = json.Unmarshal(replies[0].Body, &found)
+		return found, err
+	},
+}
+
+// FindPauses answers a request of [OwnPauses]. It lists only the objects that have the [PauseLabel].
+func FindPauses(read Reader, request string) (found Found) {
+	_, groups, _ := strings.Cut(request, "=")
+	var kinds []schema.GroupKind
+	for _, kind := range PausableKinds {
+		if slices.Contains(strings.Split(groups, ","), kind.Group) {
+			kinds = append(kinds, kind)
+		}
+	}
+	if slices.Contains(kinds, ownership.Kustomization) {
+		for _, name := range skippableKinds {
+			kind, _ := objects.ForResource(name)
+			kinds = append(kinds, schema.GroupKind{Group: kind.Group(), Kind: name})
+		}
+	}
+	var owners []ownership.Ref
+	for _, kind := range kinds {
+		var labelled []*object
+		path, err := read.listPath(ownership.RefTo(kind, "", ""))
+		if err == nil { // the watch cache answers, so that a large cluster's objects are not read from etcd
+			labelled, err = read.list(path + "?resourceVersion=0&labelSelector=" + url.QueryEscape(PauseLabel))
+		}
+		if err != nil && !errors.Is(err, errNotFound) { // Argo Rollouts and Workflows have the same group as Argo CD
+			found.Unread = append(found.Unread, kind.Kind+" ("+err.Error()+")")
+		}
+		for _, o := range labelled {
+			if p, isOwn := pauseInForce(ownership.RefTo(kind, o.GetNamespace(), o.GetName()), o); isOwn {
+				found.Pauses = append(found.Pauses, p)
+				if owner := ownership.Of(o).Object; owner.Kind != kind.Kind || owner.Name != o.GetName() {
+					owners = append(owners, owner)
+				}
+			}
+		}
+	}
+	var children, parents []Pause
+	for _, p := range found.Pauses { // the reference to an Application may lack its namespace
+		if slices.ContainsFunc(owners, func(r ownership.Ref) bool { return r.Kind == p.Object.Kind && r.Name == p.Object.Name }) {
+			parents = append(parents, p)
+		} else {
+			children = append(children, p)
+		}
+	}
+	found.Pauses = append(children, parents...)
+	return found
+}

@@ -1,0 +1,157 @@
+package ownerchain
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
+)
+
+// protect adds the pauses that an edit needs, and those that are in force, given the object of its nearest owner.
+// That is nil only if the fate is neither Reverted nor AtRisk.
+func (t *tracer) protect(ref ownership.Ref, owner *object) {
+	isKustomization := ref.GroupKind() == ownership.Kustomization
+	switch {
+	case !slices.Contains(PausableKinds, ref.GroupKind()):
+	case t.chain.Fate.Outcome != Reverted:
+		if p, _ := pauseInForce(t.ref, t.live); isKustomization && !t.deletes() && len(p.Lift) > 0 {
+			t.chain.Paused = append(t.chain.Paused, p)
+		}
+		if t.chain.Fate.Outcome != AtRisk {
+			return
+		}
+		if p, _ := pauseInForce(ref, owner); len(p.Lift) > 0 {
+			t.chain.Paused = append(t.chain.Paused, p)
+		}
+	case isKustomization && t.canBeSkipped():
+		p := newPause(t.ref, t.live)
+		p.Title, p.GivesUp = "make Flux skip "+t.ref.String(), "Flux's updates and pruning of this one object"
+		p.add(set(skipPath, "disabled"), remove(skipPath))
+		t.chain.Pauses = []Pause{p}
+	default:
+		t.chain.Pauses, t.chain.NoPause = t.pausesFromTop(ref, owner)
+	}
+}
+
+// canBeSkipped reports whether an annotation on the edited object can protect the edit. A deletion removes the annotation,
+// and the ID of a revert changes with each write of its object.
+// Source: shouldSkipApply in fluxcd/pkg, ssa/manager_apply.go. Only newer helm-controllers read their annotation from the live object.
+func (t *tracer) canBeSkipped() bool {
+	_, isRevertByID := edit.AsCommanded(t.edit).(*edit.TakeBack)
+	return t.live.Object != nil && slices.Contains(skippableKinds, t.ref.Kind) && !t.deletes() && !isRevertByID
+}
+
+// pausesFromTop returns the pause of an owner, after those of the parents that would revert it. Otherwise it says why there is none.
+func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause, whyNone string) {
+	for len(pauses) < mostLinks {
+		if t.rejectsUpdateOf(ref, owner) {
+			return nil, "the webhook also rejects changes of " + ref.String()
+		}
+		pauses = slices.Insert(pauses, 0, pauseOfOwner(ref, owner))
+		above := ownership.Of(owner)
+		if above.Tool == "" {
+			return pauses, ""
+		}
+		ofPause := tracer{read: t.read, edit: pauses[0].editWith(pauses[0].Changes[:1]), ref: ref, live: owner}
+		link, fate, parent := ofPause.follow(above)
+		isPaused := slices.ContainsFunc(pauses, func(p Pause) bool { return p.Object == link.Object }) // such as one that manages itself
+		switch {
+		case above.Tool == ownership.Controller: // an ApplicationSet overwrites the whole spec, and removes labels
+			return nil, describeOwner(link) + " would revert a pause of " + ref.String()
+		case isPaused, fate.Outcome == Kept, fate.Outcome == Disowned:
+			return pauses, ""
+		case fate.Outcome == "", fate.Outcome == Likely:
+			return nil, describeOwner(link) + " may revert a pause of " + ref.String()
+		case fate.Outcome == Reverted && link.Object.GroupKind() == ownership.Kustomization:
+			pauses[0].add(set(skipPath, "disabled"), remove(skipPath))
+			pauses[0].GivesUp += ", and Flux's updates of " + ref.String() + " itself"
+			return pauses, ""
+		case fate.Outcome == AtRisk && (parent == nil || !isAutomated(parent)): // any commit would make an automated parent sync
+			return pauses, ""
+		case parent == nil:
+			return nil, describeOwner(link) + " would revert a pause of " + ref.String()
+		}
+		ref, owner = link.Object, parent
+	}
+	return nil, "too many owners would have to be paused"
+}
+
+// pauseOfOwner stops an Application, a Kustomization or a HelmRelease. The first change is the one that does that.
+//
+// A parent Kustomization keeps a spec.suspend that its source does not set. It drops the fields only of managers whose names
+// begin with kubectl. Source: apply in fluxcd/kustomize-controller, internal/controller/kustomization_controller.go.
+func pauseOfOwner(ref ownership.Ref, o *object) Pause {
+	p := newPause(ref, o)
+	p.GivesUp = "the sync of all objects of " + ref.String()
+	if names := managedObjects(o); len(names) > 0 {
+		p.GivesUp += " (" + checks.List(names, 3) + ")"
+	}
+	if ref.GroupKind() != ownership.Application {
+		p.Title = "suspend " + ref.String()
+		p.add(set(suspendPath, "true"), remove(suspendPath))
+		return p
+	}
+	// Without selfHeal, any new commit would still revert the edit. Only Argo CD 3.1 and later have automated.enabled.
+	p.Title = "turn off the automated sync of " + ref.String()
+	saved := savedAutomated(o)
+	if earlier, found := o.GetAnnotations()[savedAnnotation]; !found || earlier != saved {
+		p.Changes = append(p.Changes, set(savedPath, strconv.Quote(saved)))
+	}
+	p.Lift = slices.Insert(p.Lift, 0, remove(savedPath))
+	removed := automatedPath
+	if policy, _ := value(o.Object, "spec.syncPolicy").(map[string]any); len(policy) == 1 {
+		removed = "spec.syncPolicy" // NormalizeApplicationSpec drops an empty one, which an undo would take for somebody else's change
+	}
+	p.add(remove(removed), restoreAutomated(saved))
+	return p
+}
+
+// managedObjects names the objects in the status of an owner.
+func managedObjects(o *object) (names []string) {
+	for _, r := range items(o.Object, "status.resources") {
+		names = append(names, ownership.Ref{Kind: text(r, "kind"), Namespace: text(r, "namespace"), Name: text(r, "name")}.String())
+	}
+	for _, entry := range items(o.Object, "status.inventory.entries") {
+		if id := strings.Split(text(entry, "id"), "_"); len(id) >= 4 { // NAMESPACE_NAME_GROUP_KIND, with __ for a colon in the name
+			name := strings.ReplaceAll(strings.Join(id[1:len(id)-2], "_"), "__", ":")
+			names = append(names, ownership.Ref{Kind: id[len(id)-1], Namespace: id[0], Name: name}.String())
+		}
+	}
+	return names
+}
+
+// rejectsUpdateOf reports whether the edited object has a fail-closed webhook that the write of a pause would have to pass.
+func (t *tracer) rejectsUpdateOf(ref ownership.Ref, o *object) bool {
+	var config admissionv1.ValidatingWebhookConfiguration // a mutating one has these fields too
+	if !strings.HasSuffix(t.ref.Kind, "WebhookConfiguration") || runtime.DefaultUnstructuredConverter.FromUnstructured(t.live.Object, &config) != nil {
+		return false
+	}
+	covers := func(r admissionv1.RuleWithOperations) bool {
+		hasAny := func(list []string, wanted ...string) bool {
+			return slices.ContainsFunc(list, func(s string) bool { return s == "*" || slices.Contains(wanted, s) })
+		}
+		updates := slices.Contains(r.Operations, admissionv1.Update) || slices.Contains(r.Operations, admissionv1.OperationAll)
+		return updates && hasAny(r.APIGroups, ref.Group) && hasAny(r.Resources, "*/*", ResourceOf(ref.GroupKind()))
+	}
+	return slices.ContainsFunc(config.Webhooks, func(w admissionv1.ValidatingWebhook) bool {
+		failsOpen := w.FailurePolicy != nil && *w.FailurePolicy == admissionv1.Ignore
+		if failsOpen || !slices.ContainsFunc(w.Rules, covers) || !selects(w.ObjectSelector, o) {
+			return false
+		}
+		namespace, err := t.read.object(ownership.Ref{Kind: "Namespace", Name: ref.Namespace})
+		return err != nil || selects(w.NamespaceSelector, namespace)
+	})
+}
+
+func selects(selector *metav1.LabelSelector, o *object) bool {
+	parsed, err := metav1.LabelSelectorAsSelector(selector)
+	return selector == nil || err != nil || parsed.Matches(labels.Set(o.GetLabels()))
+}

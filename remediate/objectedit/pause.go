@@ -1,0 +1,16 @@
+package objectedit
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
+)
+
+// onlyPauses reports whether the edit makes or lifts a pause of Argo CD or Flux, and changes nothing else. It starts no rollout,
+// and the paused workload may be broken until the plan's next step. So only the written fields are verified.
+func (x *object) onlyPauses() bool {
+	if x.Before == nil || x.After == nil {
+		return false
+	}
+	return slices.Equal(x.changedOutside(ownerchain.PauseFields...), []string{"metadata.labels." + ownerchain.PauseLabel})
+}
