@@ -418,12 +418,22 @@ func TestTheTestPodDecides(t *testing.T) {
 	}
 }
 
-func TestAnOutageOfTheAPIServerIsOverOnceEachKubeletStartsAPod(t *testing.T) {
-	for lateNode, want := range map[string]proof.Verdict{"": proof.Fixed, "cp-3": proof.NotFixed} {
+func TestNewPodsMustStartOnThreeNodes(t *testing.T) {
+	for _, c := range []struct {
+		repaired []string // none after an outage of the API server
+		lateNode string
+		want     proof.Verdict
+	}{
+		{nil, "", proof.Fixed},
+		{nil, "cp-3", proof.NotFixed},
+		{[]string{"cp-2"}, "", proof.Fixed},
+		{[]string{"cp-2"}, "cp-3", proof.Improved},
+	} {
+		lateNode, want := c.lateNode, c.want
 		var mu sync.Mutex
 		var tried []string
 		l := &Loop{Cluster: func() (none sequence.Cluster) { return none }}
-		x := proof.Proof{Functions: []function.Function{function.StartPods}, KubeletsReconnect: true}
+		x := proof.Proof{Functions: []function.Function{function.StartPods}, KubeletsReconnect: c.repaired == nil, Nodes: c.repaired}
 		l.RunCanary = func(_ context.Context, stages []canary.Stage, node string) canary.Result {
 			result := canary.Result{Node: cmp.Or(node, "cp-2"), Candidates: []string{"cp-1", "cp-2", "cp-3", "cp-4"}}
 			for _, stage := range stages {

@@ -38,8 +38,8 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 	var running sync.WaitGroup
 	var left []canary.Result
 	running.Go(func() {
-		nodes := x.Nodes
-		var first []canary.Result // of the one that has passed on a node of its choice
+		nodes := x.FirstNodes()
+		var first []canary.Result // once they have passed
 		failures := map[string]canary.Result{}
 		for {
 			results := l.runCanaries(ctx, x.Stages(), nodes)
@@ -47,14 +47,14 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 			if ctx.Err() != nil {
 				return
 			}
-			if len(nodes) == 0 && areDone(results, x.Stages()) {
-				if nodes = x.FurtherNodes(results[0]); len(nodes) > 0 {
+			if first == nil && areDone(results, x.Stages()) {
+				if nodes = x.FurtherNodes(results); len(nodes) > 0 {
 					first = results
 					continue
 				}
 			}
 			if first != nil {
-				results = append(openFailures(failures, nodes, results, x.Stages()), first...)
+				results = slices.Concat(first, openFailures(failures, nodes, results, x.Stages()))
 			}
 			t.publish(results)
 			if areDone(results, x.Stages()) || run.Sleep(ctx, time.Second) != nil {
@@ -80,13 +80,10 @@ func (t *trial) stop() {
 	}
 }
 
-// runCanaries runs one on each of some nodes. Without nodes, it runs one on any node.
+// runCanaries runs one on each of some nodes.
 func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []string) []canary.Result {
 	if l.Cluster() != l.diagnosedCluster { // somebody has switched the kubeconfig's context
-		return make([]canary.Result, max(1, len(nodes)))
-	}
-	if len(nodes) == 0 {
-		nodes = []string{""}
+		return make([]canary.Result, len(nodes))
 	}
 	results := make([]canary.Result, len(nodes))
 	var all sync.WaitGroup

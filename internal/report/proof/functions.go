@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -63,13 +64,31 @@ func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []fun
 	x.KubeletsReconnect = slices.Contains(stopped, function.Read) && slices.Contains(x.Functions, function.StartPods)
 }
 
-// FurtherNodes returns the nodes that need a test pod too, after one that could choose its node has started.
-func (x Proof) FurtherNodes(first canary.Result) []string {
-	if !x.KubeletsReconnect {
+// AnyNode lets the scheduler choose the node of a test pod.
+const AnyNode = ""
+
+// FirstNodes returns the nodes of the first test pods.
+func (x Proof) FirstNodes() []string {
+	if len(x.Nodes) >= maxNodes {
+		return x.Nodes
+	}
+	return append(slices.Clone(x.Nodes), AnyNode)
+}
+
+// FurtherNodes returns the nodes that need a test pod too, after the first ones have started. What has stopped pods on
+// one node has often done so on others, where no pod has been tried since.
+func (x Proof) FurtherNodes(first []canary.Result) []string {
+	if !slices.Contains(x.Functions, function.StartPods) {
 		return nil
 	}
-	others := slices.DeleteFunc(slices.Clone(first.Candidates), func(node string) bool { return node == first.Node })
-	return others[:min(len(others), maxNodes-1)]
+	var tried []string
+	for _, r := range first {
+		if !slices.Contains(tried, r.Node) {
+			tried = append(tried, r.Node)
+		}
+	}
+	others := slices.DeleteFunc(slices.Clone(first[len(first)-1].Candidates), func(node string) bool { return slices.Contains(tried, node) })
+	return others[:min(len(others), maxNodes-len(tried))]
 }
 
 // badNodes returns the nodes on which a function is bad, and that a problem names.
@@ -175,12 +194,16 @@ func failsNow(name function.Function, rep *report.Report) bool {
 // try reads the canaries. A stage that failed for the sake of another function leaves this one untried.
 func (x Proof) try(f function.Function, canaries []canary.Result) Test {
 	all := Test{State: Passes}
-	for _, result := range canaries {
-		switch t := tryWith(f, result); t.State {
-		case Fails:
+	for i, result := range canaries {
+		isOfOtherNode := len(x.Nodes) > 0 && i >= len(x.Nodes)
+		switch t := tryWith(f, result); {
+		case !isOfOtherNode && t.State == Fails:
 			return t
-		case Idle:
+		case !isOfOtherNode && t.State == Idle:
 			all = t
+		case t.State == Fails && f == function.StartPods && all.State == Passes:
+			all = Test{State: Better, Text: fmt.Sprintf("new pods start on %s, but not on %s: %s",
+				checks.List(x.Nodes, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
 		}
 	}
 	return all

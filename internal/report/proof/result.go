@@ -16,7 +16,7 @@ type Observation struct {
 	Report *report.Report
 	// Repaired is when the repair ended.
 	Repaired time.Time
-	// Canaries are the latest that have finished: one for each of the proof's nodes, or one for any node.
+	// Canaries are the latest that have finished: one for each of the proof's nodes, and then those on other nodes.
 	Canaries []canary.Result
 	// AwaitsCanary says that the first one is still running.
 	AwaitsCanary bool
