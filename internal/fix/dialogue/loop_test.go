@@ -459,6 +459,9 @@ func TestNewPodsMustStartOnThreeNodes(t *testing.T) {
 		if got := x.Judge(seen).Verdict; got != want || !slices.Equal(slices.Compact(tried), []string{"cp-1", "cp-2", "cp-3"}) {
 			t.Errorf("with the late node %q: got %s after pods on %v, want %s after three", lateNode, got, tried, want)
 		}
+		if got := x.Judge(seen).OtherNode(); (got == "cp-3") != (want == proof.Improved) {
+			t.Errorf("%s points to the node %q", want, got)
+		}
 	}
 }
 

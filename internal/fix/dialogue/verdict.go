@@ -23,6 +23,8 @@ func (l *Loop) addSequel(s *layout.Screen, record *sequence.Record, result proof
 		fixview.ByHand(s, "By hand", record.ByHand)
 	case result.Remaining != nil:
 		l.addNext(s, *result.Remaining)
+	case result.OtherNode() != "" && !l.View.Node.SSH.On: // no other pod may show that node's fault yet
+		s.Command("Next", l.doctorCommand(command.OverSSH(result.OtherNode()).Flags()...))
 	case result.Verdict != proof.Fixed:
 		s.Command("Next", l.doctorCommand())
 	}

@@ -202,7 +202,7 @@ func (x Proof) try(f function.Function, canaries []canary.Result) Test {
 		case !isOfOtherNode && t.State == Idle:
 			all = t
 		case t.State == Fails && f == function.StartPods && all.State == Passes:
-			all = Test{State: Better, Text: fmt.Sprintf("new pods start on %s, but not on %s: %s",
+			all = Test{State: Better, otherNode: result.Node, Text: fmt.Sprintf("new pods start on %s, but not on %s: %s",
 				checks.List(x.Nodes, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
 		}
 	}

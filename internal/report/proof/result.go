@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -60,9 +61,10 @@ type Test struct {
 	// isWork says that the test has seen the stopped work go on.
 	isWork bool
 	// One of these is what a failing test is about.
-	finding  *report.Finding
-	function function.Function
-	victims  []pending.Victim
+	finding   *report.Finding
+	function  function.Function
+	victims   []pending.Victim
+	otherNode string
 }
 
 // A Verdict is how a repair has ended.
@@ -116,6 +118,14 @@ func (x Proof) Judge(seen Observation) Result {
 
 func (r Result) has(s State) bool {
 	return slices.ContainsFunc(r.Tests, func(t Test) bool { return t.State == s })
+}
+
+// OtherNode returns a node that was not repaired, and on which a test pod has failed. It is empty if there is none.
+func (r Result) OtherNode() (node string) {
+	for _, t := range r.Tests {
+		node = cmp.Or(node, t.otherNode)
+	}
+	return node
 }
 
 // IsFinal reports whether every test has had its data and its time, so that a later look is unlikely to tell more.
