@@ -433,7 +433,7 @@ func TestNewPodsMustStartOnThreeNodes(t *testing.T) {
 		var mu sync.Mutex
 		var tried []string
 		l := &Loop{Cluster: func() (none sequence.Cluster) { return none }}
-		x := proof.Proof{Functions: []function.Function{function.StartPods}, KubeletsReconnect: c.repaired == nil, Nodes: c.repaired}
+		x := proof.Proof{Functions: []function.Function{function.StartPods}, KubeletsReconnect: c.repaired == nil, Nodes: c.repaired, IsOfNodes: c.repaired != nil}
 		l.RunCanary = func(_ context.Context, stages []canary.Stage, node string) canary.Result {
 			result := canary.Result{Node: cmp.Or(node, "cp-2"), Candidates: []string{"cp-1", "cp-2", "cp-3", "cp-4"}}
 			for _, stage := range stages {
@@ -461,6 +461,34 @@ func TestNewPodsMustStartOnThreeNodes(t *testing.T) {
 		}
 		if got := x.Judge(seen).OtherNode(); (got == "cp-3") != (want == proof.Improved) {
 			t.Errorf("%s points to the node %q", want, got)
+		}
+	}
+}
+
+func TestAFailedTestPodIsTriedAgainOnItsNodeOnlyAfterAFaultOfNodes(t *testing.T) {
+	for isOfNodes, want := range map[bool]proof.Verdict{true: proof.NotFixed, false: proof.Fixed} {
+		l := &Loop{Cluster: func() (none sequence.Cluster) { return none }}
+		x := proof.Proof{Functions: []function.Function{function.StartPods}, IsOfNodes: isOfNodes}
+		chosen := "broken" // by the scheduler, which then chooses another
+		l.RunCanary = func(_ context.Context, stages []canary.Stage, node string) canary.Result {
+			result := canary.Result{Node: cmp.Or(node, chosen), Candidates: []string{"sound"}}
+			chosen = "sound"
+			for _, stage := range stages {
+				result.Steps = append(result.Steps, canary.Step{Stage: stage, Outcome: canary.Done})
+			}
+			if result.Node == "broken" {
+				result.Steps[len(stages)-1].Outcome = canary.Failed
+			}
+			return result
+		}
+		trial := l.startTrial(t.Context(), x)
+		<-trial.finished()
+		<-trial.finished()
+		trial.stop()
+		seen := proof.Observation{Report: new(report.Report)}
+		seen.Canaries, _ = trial.results()
+		if got := x.Judge(seen).Verdict; got != want {
+			t.Errorf("after a fault of nodes (%t): got %s, want %s", isOfNodes, got, want)
 		}
 	}
 }

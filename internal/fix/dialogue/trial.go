@@ -48,10 +48,13 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 				return
 			}
 			if first == nil && areDone(results, x.Stages()) {
-				if nodes = x.FurtherNodes(results); len(nodes) > 0 {
-					first = results
+				if further := x.FurtherNodes(results); len(further) > 0 {
+					first, nodes = results, further
 					continue
 				}
+			}
+			if last := len(nodes) - 1; x.IsOfNodes && nodes[last] == proof.AnyNode && hasFailed(results[last]) {
+				nodes[last] = results[last].Node // a pod that starts elsewhere would hide this failure
 			}
 			if first != nil {
 				results = slices.Concat(first, openFailures(failures, nodes, results, x.Stages()))
@@ -97,9 +100,8 @@ func (l *Loop) runCanaries(ctx context.Context, stages []canary.Stage, nodes []s
 // openFailures notes the results on some nodes, and returns the latest failure of each node on which no pod has started since.
 // A skipped pod says nothing: its node may be full, or may have been tainted because its kubelet stays down.
 func openFailures(failures map[string]canary.Result, nodes []string, results []canary.Result, stages []canary.Stage) (open []canary.Result) {
-	hasFailed := func(s canary.Step) bool { return s.Outcome == canary.Failed || s.Outcome == canary.Flaky }
 	for i, node := range nodes {
-		if slices.ContainsFunc(results[i].Steps, hasFailed) {
+		if hasFailed(results[i]) {
 			failures[node] = results[i]
 		} else if areDone(results[i:i+1], stages) {
 			delete(failures, node)
@@ -109,6 +111,10 @@ func openFailures(failures map[string]canary.Result, nodes []string, results []c
 		}
 	}
 	return open
+}
+
+func hasFailed(r canary.Result) bool {
+	return slices.ContainsFunc(r.Steps, func(s canary.Step) bool { return s.Outcome == canary.Failed || s.Outcome == canary.Flaky })
 }
 
 func areDone(results []canary.Result, stages []canary.Stage) bool {

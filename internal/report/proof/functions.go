@@ -57,7 +57,11 @@ func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []fun
 			continue
 		}
 		x.Functions = append(x.Functions, f.Name)
-		if f.Name == function.StartPods && f.State == function.Impaired && !isAPIDown {
+		if f.Name != function.StartPods || isAPIDown {
+			continue
+		}
+		x.IsOfNodes = true
+		if f.State == function.Impaired {
 			x.Nodes = badNodes(f, p)
 		}
 	}
@@ -70,7 +74,7 @@ const AnyNode = ""
 // FirstNodes returns the nodes of the first test pods.
 func (x Proof) FirstNodes() []string {
 	if len(x.Nodes) >= maxNodes {
-		return x.Nodes
+		return slices.Clone(x.Nodes)
 	}
 	return append(slices.Clone(x.Nodes), AnyNode)
 }
@@ -78,7 +82,7 @@ func (x Proof) FirstNodes() []string {
 // FurtherNodes returns the nodes that need a test pod too, after the first ones have started. What has stopped pods on
 // one node has often done so on others, where no pod has been tried since.
 func (x Proof) FurtherNodes(first []canary.Result) []string {
-	if !slices.Contains(x.Functions, function.StartPods) {
+	if !x.IsOfNodes && !x.KubeletsReconnect {
 		return nil
 	}
 	var tried []string

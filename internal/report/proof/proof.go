@@ -42,6 +42,8 @@ type Proof struct {
 	Functions []function.Function `json:"functions,omitempty"`
 	// Nodes are those on which pods did not start, if they did on others.
 	Nodes []string `json:"nodes,omitempty"`
+	// IsOfNodes says that the problem itself kept pods from starting, on some nodes or on all.
+	IsOfNodes bool `json:"isOfNodes,omitempty"`
 	// KubeletsReconnect says that the API server was down. Each kubelet then comes back at its own time.
 	KubeletsReconnect bool `json:"kubeletsReconnect,omitempty"`
 	// Began is when the problem was first seen.
