@@ -173,6 +173,11 @@ var (
 	}, effect: func(_ *topology, p *prediction, e *observation) bool {
 		return !p.source.Logged || e.Kind != c.ProcessRestarting || e.Has(c.CrashLoop) || near(p.source.During, e.During)
 	}}
+	// ofItsImage keeps a runtime's message about an image, which names no pod, from explaining whichever application crashes on that node.
+	ofItsImage = clause{effect: func(_ *topology, p *prediction, e *observation) bool {
+		namesNoPod := p.source.Kind == c.ImageUnavailable && p.source.Logged && p.source.Subject.Kind != c.RefPod
+		return !namesNoPod || e.Kind != c.PodFailing || !e.Logged || !slices.Equal(e.programs, []c.Program{c.Workload})
+	}}
 	itself = clause{identity: true}
 	// noSpace excludes a file system that df shows to be only nearly full.
 	noSpace = ifCause(func(p *prediction) bool {

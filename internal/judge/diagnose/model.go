@@ -33,7 +33,7 @@ func model() []section {
 				total, showing(c.Fatal)),
 			row(kinds{c.DiskFailing}, kinds{c.RuntimeDown}, node, "the runtime cannot write its files", causeHas(c.HoldsFilesOf, string(c.Runtime))),
 			chain([]kinds{startupFailures, {c.FatalError}, {c.ProcessDown}, {c.ProcessUnhealthy, c.ProcessRestarting},
-				{c.PodFailing}}, same, "the process fails because of it", deadly, sometimes),
+				{c.PodFailing}}, same, "the process fails because of it", deadly, sometimes, ofItsImage),
 			row(kinds{c.ManifestDuplicate, c.ManifestInvalid}, with(restarts, c.ConfigNotApplied), same,
 				"the kubelet does not run the intended manifest"),
 			row(kinds{c.ManifestDuplicate}, with(ownErrors, c.FatalError, c.ProcessDown), same,
