@@ -127,6 +127,9 @@ func (x Proof) testFindings(seen Observation) (all []Test) {
 			continue
 		}
 		t := f.test(seen)
+		if t.State == Fails && x.IsOutage && t.finding.Target.Component == collectors.Webhooks && t.finding.Status == checks.Warning {
+			t.State = Better // the webhook is bypassed, and an undo would bring the outage back
+		}
 		t.Kind = OfState
 		if i < len(x.Causes) {
 			t.Kind = OfCause

@@ -353,3 +353,15 @@ func TestTheResultOfRefusedWritesIsThatTheyAreAccepted(t *testing.T) {
 	x.WatchesGrowth = true
 	expect(t, "all works", x, at(0).finding("alarm", checks.OK), Fixed, "the cluster accepts changes", canaryUpTo(canary.Ready, canary.Done))
 }
+
+func TestABypassedWebhookIsAnImprovement(t *testing.T) {
+	ofWebhook := func(status checks.Status) func(*report.Report) {
+		return func(r *report.Report) {
+			r.Findings[0].Target.Component, r.Findings[0].Status = collectors.Webhooks, status
+		}
+	}
+	x := at(-time.Minute).problem("no-backend", "webhook").function(function.Admit, function.Fails).proof(t)
+	admitted := canaryUpTo(canary.Created, canary.Done)
+	expect(t, "it fails open", x, at(0).problem("no-backend", "webhook").with(ofWebhook(checks.Warning)), Improved, "no-backend", admitted)
+	expect(t, "it still rejects", x, at(0).problem("no-backend", "webhook").with(ofWebhook(checks.Critical)), NotFixed, "no-backend", admitted)
+}
