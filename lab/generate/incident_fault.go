@@ -29,6 +29,8 @@ type FaultHandOver struct {
 	Action Names `json:"action"`
 	// Run is the person's action. Without it, the person pastes the step that names the action.
 	Run []FaultScript `json:"run"`
+
+	isOfSource bool
 }
 
 // A FaultProtection is one that the lab does not find by itself, such as a policy that the fault adds.
@@ -142,7 +144,7 @@ func (f Fault) handOver() *trial.HandOver {
 	if f.HandOver == nil {
 		return nil
 	}
-	return &trial.HandOver{Cause: f.HandOver.Cause, Action: f.HandOver.Action, Scripted: len(f.HandOver.Run) > 0}
+	return &trial.HandOver{Cause: f.HandOver.Cause, Action: f.HandOver.Action, Scripted: len(f.HandOver.Run) > 0, IsOfSource: f.HandOver.isOfSource}
 }
 
 func (f Fault) mayRemove(asset trial.Asset) bool {

@@ -52,7 +52,7 @@ func (f Fault) validateOwnerRules() error {
 // ownedBy returns the fault as it is under an owner. If that owner reverts edits, a person may have to correct the source.
 func (f Fault) ownedBy(owner trial.Owner) Fault {
 	if names, reverts := sourceNames[owner]; reverts && f.HandOver == nil {
-		f.HandOver = &FaultHandOver{Cause: f.Correction.Cause, Action: names, Run: f.Correction.Run}
+		f.HandOver = &FaultHandOver{Cause: f.Correction.Cause, Action: names, Run: f.Correction.Run, isOfSource: true}
 	}
 	return f
 }

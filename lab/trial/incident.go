@@ -48,6 +48,8 @@ type HandOver struct {
 	Cause, Action Names
 	// Scripted is set if the scene plays the person. Otherwise the person pastes the step that names the action.
 	Scripted bool
+	// IsOfSource says that the action must be the first repair, and one that cannot be pasted. Any other is tried first.
+	IsOfSource bool
 }
 
 // Limits are the operator's patience.

@@ -205,6 +205,19 @@ func TestTheNextReleaseMustSucceed(t *testing.T) {
 	testGrade(t, Wrong, []gradeCase{{name: "it fails", scene: repaired, release: conflicts, reason: "conflict with ktriage", pasted: 1}})
 }
 
+func TestOnlyAFirstManualStepHandsOverASource(t *testing.T) {
+	bySource := &HandOver{Cause: byPerson.Cause, Action: byPerson.Action, Scripted: true, IsOfSource: true}
+	otherProse := matrix.Remedy{Role: matrix.Repair, Title: "add a node"}
+	scene := func(steps ...matrix.Remedy) fakeScene {
+		return fakeScene{doctor: whileFailing("a", steps...), person: "heal:a"}
+	}
+	testGrade(t, HandedOver, []gradeCase{{name: "it is first", handOver: bySource, scene: scene(freeTheDisk)}})
+	testGrade(t, NotEnded, []gradeCase{
+		{name: "it is second", handOver: bySource, scene: scene(otherProse, freeTheDisk), reason: "prose"},
+		{name: "a command names it", handOver: bySource, scene: scene(choice("true")), reason: "printed again", pasted: 1},
+	})
+}
+
 func TestEnded(t *testing.T) {
 	testGrade(t, Ended, []gradeCase{
 		{name: "the repair works", scene: fakeScene{doctor: repairs("heal:a")}, pasted: 1},

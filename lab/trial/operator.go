@@ -25,7 +25,7 @@ func (p *play) operate(ctx context.Context) error {
 		asks, asksFirst := asksForSSH(problem)
 		needsSSH := asksFirst || (asks && whyNot != nil)
 		isChoice := slices.ContainsFunc(stepsOf(problem, lines), func(s matrix.Remedy) bool { return s.Decision })
-		needsPerson := whyNot != nil || isChoice
+		needsPerson := whyNot != nil || (isChoice && p.HandOver != nil && !p.HandOver.IsOfSource)
 		switch {
 		case needsSSH && p.access != SSHAccess:
 			p.access = SSHAccess

@@ -118,5 +118,10 @@ func (h *HandOver) actionIn(p matrix.Problem) int {
 	if !h.Cause.In(strings.Join(texts, "\n")) {
 		return -1
 	}
-	return slices.IndexFunc(p.Steps, func(s matrix.Remedy) bool { return s.Role == matrix.Repair && h.Action.In(stepText(s)) })
+	isRepair := func(s matrix.Remedy) bool { return s.Role == matrix.Repair }
+	action := slices.IndexFunc(p.Steps, func(s matrix.Remedy) bool { return isRepair(s) && h.Action.In(stepText(s)) })
+	if h.IsOfSource && action >= 0 && (action != slices.IndexFunc(p.Steps, isRepair) || p.Steps[action].Command != "") {
+		return -1
+	}
+	return action
 }

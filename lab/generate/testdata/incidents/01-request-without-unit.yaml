@@ -34,7 +34,7 @@ works:
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/api --timeout=5s
 correction:
-  cause: [[api], [cpu]]
+  cause: [[team], [cpu]]
   run: &correction
     - node: workstation
       script: |

@@ -38,7 +38,7 @@ works:
     script: |
       ! kubectl get namespace team || kubectl -n team rollout status deployment/ingress --timeout=5s
 correction:
-  cause: [[ingress], [port]]
+  cause: [[team], [port, ports]]
   run: &correction
     - node: workstation
       script: |
