@@ -3,6 +3,7 @@ package setup
 import (
 	_ "embed"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
@@ -38,8 +39,12 @@ func ownerPaused(p *checks.Pass) {
 	all := collectors.Target{Component: collectors.Cluster}
 	found, gap := checks.One(p, ownerchain.OwnPauses)
 	switch {
+	case gap != nil && !slices.Contains([]collectors.Reason{collectors.OutOfScope, collectors.Forbidden, collectors.NotAsked}, gap.Reason):
+		p.Unknown(all, gap)
 	case gap != nil:
 		p.Nothing(all, "no pauses were looked for: %s", collectors.Quotation(gap.Detail))
+	case len(found.Failed) > 0:
+		p.Unknown(all, collectors.Gapf(collectors.ServerError, "the search for pauses failed on these kinds: %s", checks.List(found.Failed, 3)))
 	case len(found.Unread) > 0:
 		p.Nothing(all, "pauses were not looked for on these kinds: %s", checks.List(found.Unread, 3))
 	case len(found.Pauses) == 0:
@@ -47,10 +52,13 @@ func ownerPaused(p *checks.Pass) {
 	}
 	steps := []checks.Remedy{correctSource} // the findings can become one problem, which shows the steps of only one
 	for _, pause := range found.Pauses {
-		steps = append(steps, checks.Remedy{
-			Title: "lift the pause of " + pause.Object.String(), Action: pause.LiftingEdit(),
-			Then: true, Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal},
-		})
+		for _, lift := range pause.LiftingEdits() {
+			title := "lift the pause of " + pause.Object.String()
+			if len(steps) > 1 { // a resumed parent may end its child's pause, with newer settings than ktriage has saved
+				title = "let the owner sync, and " + title + " only if ktriage doctor still reports it"
+			}
+			steps = append(steps, checks.Remedy{Title: title, Action: lift, Then: true, Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal}})
+		}
 	}
 	for _, pause := range found.Pauses {
 		o, tool := pause.Object, ownership.Flux

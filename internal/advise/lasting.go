@@ -145,7 +145,7 @@ func (p planner) withPauses(repair []advice.Step) (_ []advice.Step, isPaused boo
 				steps = append(steps, step)
 			}
 		}
-		s.Source, s.Reverts = chain.WhilePaused().Note(e), ""
+		s.Source, s.Reverts = chain.WhilePaused().Note(e), chain.WhilePaused().Warning()
 		steps = append(steps, s)
 	}
 	return steps, true
@@ -162,8 +162,10 @@ func (p planner) pauseStep(pause ownerchain.Pause) (advice.Step, bool) {
 
 func (p planner) liftCommands(pauses ...ownerchain.Pause) (commands []string) {
 	for _, pause := range pauses {
-		if step, applies := p.subject.Step(checks.Remedy{Action: pause.LiftingEdit(), Risk: checks.Disruptive}); applies {
-			commands = append(commands, step.Line.Text)
+		for _, lift := range pause.LiftingEdits() {
+			if step, applies := p.subject.Step(checks.Remedy{Action: lift, Risk: checks.Disruptive}); applies {
+				commands = append(commands, step.Line.Text)
+			}
 		}
 	}
 	return commands

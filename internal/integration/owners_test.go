@@ -56,11 +56,16 @@ status: {lastAppliedRevision: 'main@sha1:3f9c2ab1', lastAttemptedRevision: 'main
 }
 
 func application(name, metadata, policy string) string {
+	resources := "{group: apps, kind: Deployment, namespace: ingress, name: traefik}, " +
+		"{group: admissionregistration.k8s.io, kind: ValidatingWebhookConfiguration, name: guard}"
+	if name == "root" {
+		resources = "{group: argoproj.io, kind: Application, namespace: cd, name: infra}"
+	}
 	return fmt.Sprintf(`{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: %s, namespace: cd, %s},
 spec: {project: default, destination: {server: 'https://kubernetes.default.svc', namespace: ingress},
   source: {repoURL: 'https://git.example.com/fleet', path: apps/%[1]s, targetRevision: main}, syncPolicy: {%[3]s}},
-status: {controllerNamespace: cd, sync: {status: Synced, revision: 3f9c2ab1}, resources: [{group: apps, kind: Deployment, namespace: ingress, name: traefik}]}}`,
-		name, metadata, policy)
+status: {controllerNamespace: cd, sync: {status: Synced, revision: 3f9c2ab1}, resources: [%[4]s]}}`,
+		name, metadata, policy, resources)
 }
 
 // restoreUnless makes the cluster's owners put an object back after each write, unless they are paused.
@@ -156,13 +161,20 @@ func TestPlansUnderOwners(t *testing.T) {
 	all.Go(func() { t.Run("deletion", testADeletionIsFixedUnderAPause) })
 	all.Go(func() { t.Run("earlier pause", testAnEarlierPauseOfAPersonIsNamedButNotReported) })
 	all.Go(func() { t.Run("unreadable owner", testAnEditUnderAnUnreadableOwnerIsNotFixed) })
+	all.Go(func() { t.Run("running sync", testAnEditDuringASyncIsNotFixed) })
 	all.Wait()
+}
+
+func testAnEditDuringASyncIsNotFixed(t *testing.T) {
+	syncing := strings.Replace(application("infra", "", "automated: {selfHeal: true}"), "status: {", "status: {operationState: {phase: Running}, ", 1)
+	c := newOwnedCluster(t, bypassedWebhook(byApplication), syncing, otherIngress)
+	c.paste(c.home, lastPlan(c.webhookProblem()), 5, "IMPROVED", "a sync that has already begun", "argocd app terminate-op infra", "Lift the pause")
 }
 
 func testInAnOutageThePauseComesFirst(t *testing.T) {
 	c := newOwnedCluster(t, deadWebhook(byKustomization, onPods), kustomization(""), repository, otherIngress)
 	c.restoreUnless(guardPath, func() bool {
-		return c.field(guardPath, "metadata", "annotations", "kustomize.toolkit.fluxcd.io/reconcile") == "disabled"
+		return c.field(guardPath, "metadata", "labels", "kustomize.toolkit.fluxcd.io/reconcile") == "disabled"
 	})
 	before := c.content(ownedPaths...)
 	p := c.webhookProblem()
@@ -236,9 +248,10 @@ func testADeletionIsFixedUnderAPause(t *testing.T) {
 				if ending == "undo" {
 					c.paste(c.home, undoCommand.FindString(out), 0, "UNDONE")
 				} else {
-					for _, lift := range lifts {
-						c.paste(t.TempDir(), lift, 0)
+					if len(lifts) > 1 { // the parent's sync resumes its child
+						wantInOrder(t, out, "fix object application.argoproj.io/root", "Let the owner sync", lifts[1])
 					}
+					c.paste(t.TempDir(), lifts[0], 0)
 					before = strings.Replace(before, "  suspend: false\n", "", 1) // only an undo knows that the default was spelt out
 				}
 				if after := c.content(ownedPaths...); after != before {
@@ -291,7 +304,10 @@ func TestTheSourceComesFirst(t *testing.T) {
 
 func testAnEarlierPauseOfAPersonIsNamedButNotReported(t *testing.T) {
 	c := newOwnedCluster(t, bypassedWebhook(byKustomization), kustomization("suspend: true"), repository, otherIngress)
-	c.paste(c.home, lastPlan(c.webhookProblem()), 0, "FIXED", "Lift the pause", "-n cd --remove spec.suspend")
+	out := c.paste(c.home, lastPlan(c.webhookProblem()), 0, "FIXED", "Somebody else has paused Kustomization cd/infra")
+	if strings.Contains(out, "--remove spec.suspend") {
+		t.Errorf("a command lifts that pause:\n%s", out)
+	}
 	if pauses := c.pauses(); len(pauses) > 0 {
 		t.Errorf("doctor reports %+v", pauses)
 	}

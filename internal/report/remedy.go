@@ -45,7 +45,7 @@ type Remedy struct {
 	// Reverts says that the object's owner reverts the edit by itself, or may, such as "Flux reverts this edit within 10m".
 	// It is empty if the edit lasts.
 	Reverts string `json:"reverts,omitempty"`
-	// Lift has the commands that end the pause of an owner which the step makes, or the earlier pauses that protect its edit.
+	// Lift has the commands that end the pause of an owner which the step makes, or ktriage's earlier pauses that protect its edit.
 	Lift []string `json:"lift,omitempty"`
 	// Parts are those from which the title was joined. Older reports have none.
 	Parts *advice.Parts `json:"parts,omitempty"`

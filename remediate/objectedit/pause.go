@@ -12,5 +12,6 @@ func (x *object) onlyPauses() bool {
 	if x.Before == nil || x.After == nil {
 		return false
 	}
-	return slices.Equal(x.changedOutside(ownerchain.PauseFields...), []string{"metadata.labels." + ownerchain.PauseLabel})
+	rest := x.changedOutside(ownerchain.PauseFields...)
+	return len(rest) > 0 && !slices.ContainsFunc(rest, func(f string) bool { return !slices.Contains(ownerchain.PauseLabels, f) })
 }

@@ -6,8 +6,8 @@ func TestAPauseOfABrokenWorkloadWaitsForNoRollout(t *testing.T) {
 	s := newServer(t)
 	s.pod("old", "False")
 	s.change(web, "status.availableReplicas", int64(0))
-	s.change(web, "metadata.generation", int64(2)) // an annotation raises it, and no controller observes that here
-	const skip = "set metadata.annotations[kustomize.toolkit.fluxcd.io/reconcile]=disabled"
+	s.change(web, "metadata.generation", int64(2)) // no controller observes it here
+	const skip = "set metadata.labels[kustomize.toolkit.fluxcd.io/reconcile]=disabled"
 	s.stored = func(d document) { meta(d).SetGeneration(3) }
 	s.want(s.fix("deployment/web", skip, `set metadata.labels[ktriage.dev/paused]="1"`), "")
 	s.want(s.undo(), "")

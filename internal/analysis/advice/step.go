@@ -61,7 +61,7 @@ type Step struct {
 	Source string
 	// Reverts says that the object's owner reverts the edit by itself, or may. It is empty if the edit lasts.
 	Reverts string
-	// Lift has the commands that end the pause which the step makes, or the earlier pauses that protect its edit.
+	// Lift has the commands that end the pause which the step makes, or ktriage's earlier pauses that protect its edit.
 	Lift []string
 	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool

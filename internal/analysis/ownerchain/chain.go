@@ -25,8 +25,12 @@ type Chain struct {
 	// Pauses keep that owner from reverting the edit, in the order in which to make them. NoPause says why none would.
 	Pauses  []Pause `json:"pauses,omitempty"`
 	NoPause string  `json:"noPause,omitempty"`
-	// Paused are the pauses that protect the edit already.
+	// Paused are the pauses of ktriage that protect the edit already, a parent before its child.
 	Paused []Pause `json:"paused,omitempty"`
+	// PausedByOthers names the other paused objects, each with its setting. To lift one may prune data, so ktriage has no command for it.
+	PausedByOthers []string `json:"pausedByOthers,omitempty"`
+	// Syncing has the Applications whose running sync can revert the edit in spite of a pause, as the argocd command names them.
+	Syncing []string `json:"syncing,omitempty"`
 	// Unread names the object at which the look-up stopped, with the reason.
 	Unread string `json:"unread,omitempty"`
 }
@@ -61,6 +65,9 @@ const mayRevert = "may revert this edit"
 
 // Warning returns the clause that says that the owner reverts the edit by itself, or may. It is empty if the edit lasts.
 func (c Chain) Warning() string {
+	if c.Fate.Outcome == AtRisk && len(c.Syncing) > 0 {
+		return string(ownership.ArgoCD) + " " + mayRevert + " in a sync that has already begun"
+	}
 	if len(c.Links) == 0 || !slices.Contains([]Outcome{Reverted, Likely, ""}, c.Fate.Outcome) {
 		return ""
 	}
@@ -103,6 +110,13 @@ func (c Chain) Note(e *edit.Object) string {
 	if c.Fate.Outcome != Disowned {
 		sentences = append(sentences, "Make the change in "+c.place()+c.describe(e))
 	}
+	if c.Fate.Outcome == AtRisk && len(c.Syncing) > 0 {
+		const stop = "argocd app terminate-op "
+		sentences = append(sentences, "A sync has already begun, and can still revert the edit. To stop it, run "+stop+strings.Join(c.Syncing, " and "+stop))
+	}
+	for _, paused := range c.PausedByOthers {
+		sentences = append(sentences, "Somebody else has paused "+paused+". Ask them before you lift that pause")
+	}
 	if c.Unread != "" {
 		sentences = append(sentences, "ktriage could not read "+c.Unread)
 	}
@@ -141,8 +155,8 @@ func (c Chain) describe(e *edit.Object) string {
 			clauses = append(clauses, "add "+value+" to "+change.Name)
 		case edit.Remove, edit.RemoveInFile:
 			clauses = append(clauses, "remove "+change.Name)
-		case edit.RestoreTemplate:
-			clauses = append(clauses, "restore the previous "+change.Name)
+		case edit.RestoreTemplate, edit.RollBack:
+			clauses = append(clauses, "restore the previous "+cmp.Or(change.Name, edit.PodTemplate))
 		}
 	}
 	if len(clauses) == 0 {

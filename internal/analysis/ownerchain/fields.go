@@ -15,7 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit/field"
 )
 
-// A changedPath is a field that an edit changes.
+// A changedPath is a field that an edit changes. An empty path stands for the whole object.
 type changedPath struct {
 	field.Path
 	appends bool
@@ -23,14 +23,17 @@ type changedPath struct {
 
 func changedPaths(e *edit.Object) (paths []changedPath) {
 	for _, c := range e.Changes {
-		name := "data" // the other operations change a file in a ConfigMap
+		var path field.Path // it stays empty for any other operation
 		switch c.Op {
 		case edit.Restart:
 			continue
 		case edit.Set, edit.Remove, edit.Append, edit.RestoreTemplate:
-			name = c.Name
+			path, _ = field.Parse(c.Name)
+		case edit.RollBack:
+			path, _ = field.Parse(edit.PodTemplate)
+		case edit.SetInFile, edit.RemoveInFile, edit.AddPlugin, edit.RemovePlugin, edit.RenamePlugin, edit.SetPlugin, edit.SetRootZone:
+			path, _ = field.Parse("data")
 		}
-		path, _ := field.Parse(name) // an empty path stands for the whole object
 		paths = append(paths, changedPath{path, c.Op == edit.Append})
 	}
 	return paths
@@ -71,7 +74,7 @@ func (p changedPath) isFromSource(o *object) bool {
 	if isRecorded(o) { // an undo puts the source's value back
 		isOfSource = func(e metav1.ManagedFieldsEntry) bool { return isApplier(e) || e.Manager == ownManager }
 	}
-	return len(o.GetManagedFields()) == 0 || slices.ContainsFunc(p.managers(o), isOfSource)
+	return len(p.Path) == 0 || len(o.GetManagedFields()) == 0 || slices.ContainsFunc(p.managers(o), isOfSource)
 }
 
 // isIn reports whether a manager's field set has the field, or an atomic value that contains it.

@@ -31,7 +31,7 @@ var skipped = Fate{Kept, "is told to skip this object, and so keeps this edit"}
 // isSkipped reports whether the edited object tells its Kustomization not to apply it.
 func (t *tracer) isSkipped() bool {
 	const policy = "kustomize.toolkit.fluxcd.io/ssa"
-	return t.isMarked(skipAnnotation, "disabled") || t.isMarked(policy, "Ignore") || t.isMarked(policy, "IfNotPresent")
+	return t.isMarked(skipLabel, "disabled") || t.isMarked(policy, "Ignore") || t.isMarked(policy, "IfNotPresent")
 }
 
 // helmRelease locates the chart of a Flux HelmRelease, and returns what the HelmRelease does with the edit.
@@ -82,12 +82,7 @@ func (t *tracer) isMarked(key, want string) bool {
 // The inventory is outdated while a newer revision fails to apply.
 func (t *tracer) isMissingFromInventory(k *object) bool {
 	isCurrent := text(k.Object, "status.lastAppliedRevision") == text(k.Object, "status.lastAttemptedRevision")
-	if value(k.Object, "status.inventory") == nil || !isCurrent {
-		return false
-	}
-	child := t.child()
-	id := strings.Join([]string{child.Namespace, strings.ReplaceAll(child.Name, ":", "__"), child.Group, child.Kind}, "_")
-	return !slices.ContainsFunc(items(k.Object, "status.inventory.entries"), func(entry any) bool { return text(entry, "id") == id })
+	return value(k.Object, "status.inventory") != nil && isCurrent && !slices.Contains(managedObjects(k), t.child())
 }
 
 // fluxIgnoreRules leaves out the rules with a selector, so that an edit counts as reverted in case of doubt.

@@ -1,6 +1,7 @@
 package ownerchain
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/url"
@@ -33,10 +34,11 @@ const PausesURL = "config:/owners/pauses"
 
 // Found is the result of a search for ktriage's pauses.
 type Found struct {
-	// Pauses has a parent after its child. A resumed parent would resume the child, and leave its label.
+	// Pauses has a parent before its child. A child that is resumed first syncs with its old spec, which may have the fault.
 	Pauses []Pause `json:"pauses,omitempty"`
-	// Unread has the kinds that could not be listed, each with the reason.
+	// Unread has the kinds that the run may not or does not list, and Failed those whose list has failed. Each has its reason.
 	Unread []string `json:"unread,omitempty"`
+	Failed []string `json:"failed,omitempty"`
 }
 
 // OwnPauses has the pauses of ktriage that are in force. It sends no request on a cluster without Argo CD and Flux.
@@ -89,33 +91,45 @@ func FindPauses(read Reader, request string) (found Found) {
 			kinds = append(kinds, schema.GroupKind{Group: kind.Group(), Kind: name})
 		}
 	}
-	var owners []ownership.Ref
+	owners := map[ownership.Ref]ownership.Ref{}
 	for _, kind := range kinds {
 		var labelled []*object
 		path, err := read.listPath(ownership.RefTo(kind, "", ""))
 		if err == nil { // the watch cache answers, so that a large cluster's objects are not read from etcd
 			labelled, err = read.list(path + "?resourceVersion=0&labelSelector=" + url.QueryEscape(PauseLabel))
 		}
-		if err != nil && !errors.Is(err, errNotFound) { // Argo Rollouts and Workflows have the same group as Argo CD
+		switch {
+		case err == nil, errors.Is(err, errNotFound): // Argo Rollouts and Workflows have the same group as Argo CD
+		case errors.Is(err, errForbidden), errors.Is(err, errNotAsked):
 			found.Unread = append(found.Unread, kind.Kind+" ("+err.Error()+")")
+		default:
+			found.Failed = append(found.Failed, kind.Kind+" ("+err.Error()+")")
 		}
 		for _, o := range labelled {
-			if p, isOwn := pauseInForce(ownership.RefTo(kind, o.GetNamespace(), o.GetName()), o); isOwn {
-				found.Pauses = append(found.Pauses, p)
-				if owner := ownership.Of(o).Object; owner.Kind != kind.Kind || owner.Name != o.GetName() {
-					owners = append(owners, owner)
-				}
+			if p, _ := pauseInForce(ownership.RefTo(kind, o.GetNamespace(), o.GetName()), o); len(p.Lift) > 0 {
+				o.SetKind(kind.Kind) // the items of a built-in list have none
+				found.Pauses, owners[p.Object] = append(found.Pauses, p), ownership.Of(o).Object
 			}
 		}
 	}
-	var children, parents []Pause
-	for _, p := range found.Pauses { // the reference to an Application may lack its namespace
-		if slices.ContainsFunc(owners, func(r ownership.Ref) bool { return r.Kind == p.Object.Kind && r.Name == p.Object.Name }) {
-			parents = append(parents, p)
-		} else {
-			children = append(children, p)
-		}
-	}
-	found.Pauses = append(children, parents...)
+	unsorted := slices.Clone(found.Pauses)
+	slices.SortStableFunc(found.Pauses, func(a, b Pause) int {
+		return cmp.Compare(pausedParents(a.Object, unsorted, owners), pausedParents(b.Object, unsorted, owners))
+	})
 	return found
+}
+
+// pausedParents counts the paused owners above an object.
+func pausedParents(child ownership.Ref, pauses []Pause, owners map[ownership.Ref]ownership.Ref) (count int) {
+	for ; count < mostLinks; count++ {
+		owner := owners[child]
+		i := slices.IndexFunc(pauses, func(p Pause) bool { // the reference to an Application may lack its namespace
+			return p.Object != child && p.Object == ownership.RefTo(owner.GroupKind(), cmp.Or(owner.Namespace, p.Object.Namespace), owner.Name)
+		})
+		if i < 0 {
+			break
+		}
+		child = pauses[i].Object
+	}
+	return count
 }

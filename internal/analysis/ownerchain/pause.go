@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/field"
@@ -19,12 +21,15 @@ const (
 	// savedAnnotation has the spec.syncPolicy.automated that a pause has removed, such as "prune=true,selfHeal=true".
 	savedAnnotation = "ktriage.dev/automated"
 
-	skipAnnotation          = "kustomize.toolkit.fluxcd.io/reconcile"
+	// skipLabel makes a Kustomization skip an object. Flux also takes it as an annotation. But the Deployment controller copies
+	// annotations to ReplicaSets, from where kubectl rollout undo would bring it back.
+	skipLabel = "kustomize.toolkit.fluxcd.io/reconcile"
+
 	skipReconcileAnnotation = "argocd.argoproj.io/skip-reconcile"
 
 	labelPath     = "metadata.labels[" + PauseLabel + "]"
 	savedPath     = "metadata.annotations[" + savedAnnotation + "]"
-	skipPath      = "metadata.annotations[" + skipAnnotation + "]"
+	skipPath      = "metadata.labels[" + skipLabel + "]"
 	suspendPath   = "spec.suspend"
 	automatedPath = "spec.syncPolicy.automated"
 )
@@ -36,15 +41,29 @@ type Pause struct {
 	Title   string        `json:"title,omitempty"`
 	GivesUp string        `json:"givesUp,omitempty"`
 	Changes []edit.Change `json:"changes,omitempty"`
-	// Lift ends the pause, and removes ktriage's marks.
+	// SkipsToo says that the paused owner also has the skipLabel, so that its parent does not revert the pause.
+	SkipsToo bool `json:"skipsToo,omitempty"`
+	// Lift ends the rest of the pause, and removes ktriage's marks.
 	Lift []edit.Change `json:"lift"`
 }
 
 // Edit returns the edit that makes the pause.
 func (p Pause) Edit() *edit.Object { return p.editWith(p.Changes) }
 
-// LiftingEdit returns the edit that ends the pause. Unlike an undo, it needs no journal, and keeps the plan's other edits.
-func (p Pause) LiftingEdit() *edit.Object { return p.editWith(p.Lift) }
+// LiftingEdits returns the edits that end the pause. Unlike an undo, they need no journal, and keep the plan's other edits.
+// The parent must sync between them. Otherwise the owner resumes with its old spec, which still has the fault.
+func (p Pause) LiftingEdits() []*edit.Object {
+	if p.SkipsToo {
+		return []*edit.Object{p.editWith([]edit.Change{remove(skipPath)}), p.editWith(p.Lift)}
+	}
+	return []*edit.Object{p.editWith(p.Lift)}
+}
+
+// IsPause reports whether an action makes a pause.
+func IsPause(action edit.Action) bool {
+	e, isObject := action.(*edit.Object)
+	return isObject && slices.ContainsFunc(e.Changes, func(c edit.Change) bool { return c.Op == edit.Set && c.Name == labelPath })
+}
 
 func (p Pause) editWith(changes []edit.Change) *edit.Object {
 	resource := strings.ToLower(p.Object.Kind)
@@ -54,8 +73,11 @@ func (p Pause) editWith(changes []edit.Change) *edit.Object {
 	return &edit.Object{Resource: resource, Namespace: p.Object.Namespace, Name: p.Object.Name, Changes: changes}
 }
 
-// PauseFields are all that a pause, or the end of one, changes besides its label. Their keys are joined by dots.
-var PauseFields = []string{"metadata.annotations." + skipAnnotation, "metadata.annotations." + savedAnnotation, suspendPath, "spec.syncPolicy"}
+// A pause, or the end of one, changes at least one of the PauseLabels, and otherwise only PauseFields. Their keys are joined by dots.
+var (
+	PauseLabels = []string{"metadata.labels." + PauseLabel, "metadata.labels." + skipLabel}
+	PauseFields = []string{"metadata.annotations." + savedAnnotation, suspendPath, "spec.syncPolicy"}
+)
 
 func set(path, value string) edit.Change { return edit.Change{Op: edit.Set, Name: path, Value: value} }
 
@@ -98,40 +120,50 @@ func restoreAutomated(saved string) edit.Change {
 	return set(automatedPath, "{"+strings.Join(fields, ", ")+"}")
 }
 
-// pauseInForce returns the pause that an object has, whoever has made it. isOwn says that ktriage has.
-// A setting that comes from the object's source is no pause.
-func pauseInForce(ref ownership.Ref, o *object) (p Pause, isOwn bool) {
-	p.Object = ref
+// pauseInForce returns the pause that ktriage has made on an object. Its Lift is empty if there is none.
+// others has the settings with which somebody else has paused the object. A setting that comes from the object's source is no pause.
+func pauseInForce(ref ownership.Ref, o *object) (own Pause, others []string) {
+	own.Object = ref
 	_, isLabelled := o.GetLabels()[PauseLabel]
-	found := func(isSet bool, lift edit.Change) {
-		managers := managersOf(o, lift.Name)
-		if !isSet || slices.ContainsFunc(managers, func(m string) bool { return slices.Contains(appliers, m) }) {
-			return
+	isPausedBy := func(path string, isSet bool) bool {
+		return isSet && !slices.ContainsFunc(managersOf(o, path), func(m string) bool { return slices.Contains(appliers, m) })
+	}
+	addOther := func(path string, isSet bool) {
+		if isPausedBy(path, isSet) {
+			others = append(others, path)
 		}
-		p.Lift = append(p.Lift, lift)
+	}
+	add := func(path string, isSet bool) {
 		// Somebody who has resumed and paused again owns the setting, but not the label.
 		setsLabel := func(m string) bool { return slices.Contains(managersOf(o, labelPath), m) }
-		isOwn = isOwn || (isLabelled && (len(o.GetManagedFields()) == 0 || slices.ContainsFunc(managers, setsLabel)))
+		if isLabelled && isPausedBy(path, isSet) && (len(o.GetManagedFields()) == 0 || slices.ContainsFunc(managersOf(o, path), setsLabel)) {
+			own.Lift = append(own.Lift, remove(path))
+		} else {
+			addOther(path, isSet)
+		}
 	}
-	found(strings.EqualFold(o.GetAnnotations()[skipAnnotation], "disabled"), remove(skipPath))
 	saved, hasSaved := o.GetAnnotations()[savedAnnotation]
 	switch ref.GroupKind() {
 	case ownership.Kustomization, ownership.HelmRelease:
-		found(value(o.Object, suspendPath) == true, remove(suspendPath))
+		add(suspendPath, value(o.Object, suspendPath) == true)
 	case ownership.Application:
-		found(o.GetAnnotations()[skipReconcileAnnotation] == "true", remove("metadata.annotations["+skipReconcileAnnotation+"]"))
-		found(value(o.Object, automatedPath+".enabled") == false, set(automatedPath+".enabled", "true"))
+		addOther("metadata.annotations["+skipReconcileAnnotation+"]", o.GetAnnotations()[skipReconcileAnnotation] == "true")
+		addOther(automatedPath+".enabled", value(o.Object, automatedPath+".enabled") == false)
 		if isLabelled && hasSaved && value(o.Object, automatedPath) == nil && !hasSyncedSincePause(o) {
-			p.Lift, isOwn = append(p.Lift, restoreAutomated(saved)), true
+			own.Lift = append(own.Lift, restoreAutomated(saved))
 		}
 	}
-	if isOwn && hasSaved {
-		p.Lift = append(p.Lift, remove(savedPath))
+	addOther("metadata.annotations["+skipLabel+"]", strings.EqualFold(o.GetAnnotations()[skipLabel], "disabled"))
+	add(skipPath, strings.EqualFold(o.GetLabels()[skipLabel], "disabled"))
+	if len(own.Lift) == 0 {
+		return own, others
 	}
-	if isOwn {
-		p.Lift = append(p.Lift, remove(labelPath))
+	own.Lift, own.SkipsToo = own.Lift[:1], len(own.Lift) > 1
+	if hasSaved {
+		own.Lift = append(own.Lift, remove(savedPath))
 	}
-	return p, isOwn
+	own.Lift = append(own.Lift, remove(labelPath))
+	return own, others
 }
 
 // hasSyncedSincePause reports whether an automated sync of an Application has begun after ktriage's last write. Somebody has
@@ -149,9 +181,13 @@ func hasSyncedSincePause(app *object) bool {
 	return false
 }
 
-func managersOf(o *object, path string) (names []string) {
+func entriesOf(o *object, path string) []metav1.ManagedFieldsEntry {
 	parsed, _ := field.Parse(path) // it is a constant
-	for _, e := range (changedPath{Path: parsed}).managers(o) {
+	return changedPath{Path: parsed}.managers(o)
+}
+
+func managersOf(o *object, path string) (names []string) {
+	for _, e := range entriesOf(o, path) {
 		names = append(names, e.Manager)
 	}
 	return names

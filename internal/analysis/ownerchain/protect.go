@@ -1,6 +1,7 @@
 package ownerchain
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,14 +23,11 @@ func (t *tracer) protect(ref ownership.Ref, owner *object) {
 	switch {
 	case !slices.Contains(PausableKinds, ref.GroupKind()):
 	case t.chain.Fate.Outcome != Reverted:
-		if p, _ := pauseInForce(t.ref, t.live); isKustomization && !t.deletes() && len(p.Lift) > 0 {
-			t.chain.Paused = append(t.chain.Paused, p)
+		if t.chain.Fate.Outcome == AtRisk && manages(owner, t.ref) {
+			t.noteOwnersInForce(ref, owner)
 		}
-		if t.chain.Fate.Outcome != AtRisk {
-			return
-		}
-		if p, _ := pauseInForce(ref, owner); len(p.Lift) > 0 {
-			t.chain.Paused = append(t.chain.Paused, p)
+		if isKustomization && !t.deletes() {
+			t.chain.Paused = append(t.chain.Paused, t.notePauses(t.ref, t.live)...)
 		}
 	case isKustomization && t.canBeSkipped():
 		p := newPause(t.ref, t.live)
@@ -37,11 +35,60 @@ func (t *tracer) protect(ref ownership.Ref, owner *object) {
 		p.add(set(skipPath, "disabled"), remove(skipPath))
 		t.chain.Pauses = []Pause{p}
 	default:
-		t.chain.Pauses, t.chain.NoPause = t.pausesFromTop(ref, owner)
+		if t.chain.Pauses, t.chain.NoPause = t.pausesFromTop(ref, owner); t.chain.NoPause != "" {
+			t.chain.Syncing = nil // the next sync would revert the edit too
+		}
 	}
 }
 
-// canBeSkipped reports whether an annotation on the edited object can protect the edit. A deletion removes the annotation,
+// noteOwnersInForce adds the pauses and the running syncs of an owner that does not revert the edit by itself.
+// If ktriage has paused it, it may have paused its parents too.
+func (t *tracer) noteOwnersInForce(ref ownership.Ref, owner *object) {
+	for range mostLinks {
+		t.noteSync(owner)
+		own := t.notePauses(ref, owner)
+		t.chain.Paused = append(own, t.chain.Paused...)
+		above := ownership.Of(owner).Object
+		if len(own) == 0 || !slices.Contains(PausableKinds, above.GroupKind()) {
+			return
+		}
+		parent := t.readOwner(above)
+		if parent == nil || !manages(parent, ref) {
+			return
+		}
+		above.Namespace = parent.GetNamespace()
+		if slices.ContainsFunc(t.chain.Paused, func(p Pause) bool { return p.Object == above }) {
+			return
+		}
+		ref, owner = above, parent
+	}
+}
+
+// notePauses adds the pauses that others have made on an object. It returns that of ktriage, if there is one.
+func (t *tracer) notePauses(ref ownership.Ref, o *object) []Pause {
+	own, others := pauseInForce(ref, o)
+	if len(others) > 0 {
+		t.chain.PausedByOthers = append(t.chain.PausedByOthers, ref.String()+" with "+strings.Join(others, " and "))
+	}
+	if len(own.Lift) == 0 {
+		return nil
+	}
+	return []Pause{own}
+}
+
+// noteSync adds an Application whose sync is requested, runs or waits for a retry. That goes on without spec.syncPolicy.automated.
+func (t *tracer) noteSync(o *object) {
+	isSyncing := value(o.Object, "operation") != nil || text(o.Object, "status.operationState.phase") == "Running"
+	name := o.GetName()
+	if home := text(o.Object, "status.controllerNamespace"); home != "" && home != o.GetNamespace() {
+		name = o.GetNamespace() + "/" + name
+	}
+	if o.GetKind() == ownership.Application.Kind && isSyncing && !slices.Contains(t.chain.Syncing, name) {
+		t.chain.Syncing = append(t.chain.Syncing, name)
+	}
+}
+
+// canBeSkipped reports whether a label on the edited object can protect the edit. A deletion removes the label,
 // and the ID of a revert changes with each write of its object.
 // Source: shouldSkipApply in fluxcd/pkg, ssa/manager_apply.go. Only newer helm-controllers read their annotation from the live object.
 func (t *tracer) canBeSkipped() bool {
@@ -51,10 +98,17 @@ func (t *tracer) canBeSkipped() bool {
 
 // pausesFromTop returns the pause of an owner, after those of the parents that would revert it. Otherwise it says why there is none.
 func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause, whyNone string) {
+	child := t.ref
 	for len(pauses) < mostLinks {
-		if t.rejectsUpdateOf(ref, owner) {
+		switch {
+		case !manages(owner, child):
+			return nil, "the status of " + ref.String() + " does not show that it manages " + child.String()
+		case t.rejectsUpdateOf(ref, owner):
 			return nil, "the webhook also rejects changes of " + ref.String()
+		case ref.GroupKind() == ownership.Application && hasAppliedSyncPolicy(owner):
+			return nil, ref.String() + " is applied server-side, and its source could no longer remove a sync setting that ktriage has restored"
 		}
+		t.noteSync(owner)
 		pauses = slices.Insert(pauses, 0, pauseOfOwner(ref, owner))
 		above := ownership.Of(owner)
 		if above.Tool == "" {
@@ -62,6 +116,9 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 		}
 		ofPause := tracer{read: t.read, edit: pauses[0].editWith(pauses[0].Changes[:1]), ref: ref, live: owner}
 		link, fate, parent := ofPause.follow(above)
+		if parent != nil && manages(parent, ref) {
+			t.noteSync(parent)
+		}
 		isPaused := slices.ContainsFunc(pauses, func(p Pause) bool { return p.Object == link.Object }) // such as one that manages itself
 		switch {
 		case above.Tool == ownership.Controller: // an ApplicationSet overwrites the whole spec, and removes labels
@@ -71,7 +128,7 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 		case fate.Outcome == "", fate.Outcome == Likely:
 			return nil, describeOwner(link) + " may revert a pause of " + ref.String()
 		case fate.Outcome == Reverted && link.Object.GroupKind() == ownership.Kustomization:
-			pauses[0].add(set(skipPath, "disabled"), remove(skipPath))
+			pauses[0].Changes, pauses[0].SkipsToo = slices.Insert(pauses[0].Changes, 0, set(skipPath, "disabled")), true
 			pauses[0].GivesUp += ", and Flux's updates of " + ref.String() + " itself"
 			return pauses, ""
 		case fate.Outcome == AtRisk && (parent == nil || !isAutomated(parent)): // any commit would make an automated parent sync
@@ -79,9 +136,17 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 		case parent == nil:
 			return nil, describeOwner(link) + " would revert a pause of " + ref.String()
 		}
-		ref, owner = link.Object, parent
+		child, ref, owner = ref, link.Object, parent
 	}
 	return nil, "too many owners would have to be paused"
+}
+
+// hasAppliedSyncPolicy reports whether a manager has set an Application's sync policy with server-side apply.
+// The end of a pause would make ktriage the manager of those fields, so they would stay after their removal from the source.
+func hasAppliedSyncPolicy(app *object) bool {
+	return slices.ContainsFunc(entriesOf(app, "spec.syncPolicy"), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Operation == metav1.ManagedFieldsOperationApply
+	})
 }
 
 // pauseOfOwner stops an Application, a Kustomization or a HelmRelease. The first change is the one that does that.
@@ -91,7 +156,11 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 func pauseOfOwner(ref ownership.Ref, o *object) Pause {
 	p := newPause(ref, o)
 	p.GivesUp = "the sync of all objects of " + ref.String()
-	if names := managedObjects(o); len(names) > 0 {
+	var names []string
+	for _, managed := range managedObjects(o) {
+		names = append(names, managed.String())
+	}
+	if len(names) > 0 {
 		p.GivesUp += " (" + checks.List(names, 3) + ")"
 	}
 	if ref.GroupKind() != ownership.Application {
@@ -114,18 +183,27 @@ func pauseOfOwner(ref ownership.Ref, o *object) Pause {
 	return p
 }
 
-// managedObjects names the objects in the status of an owner.
-func managedObjects(o *object) (names []string) {
+// managedObjects returns the objects in the status of an owner.
+func managedObjects(o *object) (refs []ownership.Ref) {
 	for _, r := range items(o.Object, "status.resources") {
-		names = append(names, ownership.Ref{Kind: text(r, "kind"), Namespace: text(r, "namespace"), Name: text(r, "name")}.String())
+		refs = append(refs, ownership.Ref{Group: text(r, "group"), Kind: text(r, "kind"), Namespace: text(r, "namespace"), Name: text(r, "name")})
 	}
 	for _, entry := range items(o.Object, "status.inventory.entries") {
 		if id := strings.Split(text(entry, "id"), "_"); len(id) >= 4 { // NAMESPACE_NAME_GROUP_KIND, with __ for a colon in the name
 			name := strings.ReplaceAll(strings.Join(id[1:len(id)-2], "_"), "__", ":")
-			names = append(names, ownership.Ref{Kind: id[len(id)-1], Namespace: id[0], Name: name}.String())
+			refs = append(refs, ownership.Ref{Group: id[len(id)-2], Kind: id[len(id)-1], Namespace: id[0], Name: name})
 		}
 	}
-	return names
+	return refs
+}
+
+// manages reports whether an owner confirms that an object is its own. The object's labels do not, because a tenant can write them.
+// Older HelmReleases have no inventory. They are taken to manage their release's namespace, and cluster-scoped objects.
+func manages(owner *object, child ownership.Ref) bool {
+	if owner.GetKind() == ownership.HelmRelease.Kind && value(owner.Object, "status.inventory") == nil {
+		return child.Namespace == "" || child.Namespace == cmp.Or(text(owner.Object, "spec.targetNamespace"), owner.GetNamespace())
+	}
+	return slices.Contains(managedObjects(owner), child)
 }
 
 // rejectsUpdateOf reports whether the edited object has a fail-closed webhook that the write of a pause would have to pass.

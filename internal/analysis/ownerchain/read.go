@@ -20,6 +20,8 @@ type Reader func(path string) (any, *collectors.Gap)
 
 var (
 	errNotFound  = errors.New("it is not in this cluster")
+	errNotAsked  = errors.New("this run does not have it")
+	errForbidden = errors.New(string(collectors.Forbidden))
 	errAmbiguous = errors.New("several namespaces have one of that name")
 )
 
@@ -31,7 +33,9 @@ func (read Reader) get(path string) (any, error) {
 	case gap.Reason == collectors.Absent:
 		return nil, errNotFound
 	case gap.Reason == collectors.NotAsked:
-		return nil, errors.New("this run does not have it")
+		return nil, errNotAsked
+	case gap.Reason == collectors.Forbidden:
+		return nil, errForbidden
 	}
 	return nil, errors.New(string(gap.Reason))
 }

@@ -21,7 +21,7 @@ var untraced = []string{"Pod", "Node", "Lease", "Job"}
 // Applies reports whether [Trace] can tell more about an edit than its own Owner does.
 func Applies(e *edit.Object) bool {
 	kind, isKnown := objects.ForResource(e.Resource)
-	createsOrLifts := slices.ContainsFunc(e.Changes, func(c edit.Change) bool { return c.Op == edit.Create || c.Name == labelPath })
+	createsOrLifts := slices.ContainsFunc(e.Changes, func(c edit.Change) bool { return c.Op == edit.Create || c.Name == labelPath || c.Name == skipPath })
 	return (isKnown || e.Owner.Tool != "") && e.Name != "" && !slices.Contains(untraced, kind.Name) && !createsOrLifts && !e.IsLeftover
 }
 

@@ -31,13 +31,16 @@ func addSources(s *layout.Screen, record *sequence.Record) {
 	}
 	s.Row("Source", slices.Compact(notes)...)
 	var lifts []answer.Line
-	for _, step := range slices.Backward(record.Steps) { // an owner comes before its parent, which would resume it and leave the label
+	for _, step := range record.Steps { // a parent comes first, so that its child resumes with the corrected spec
 		for _, lift := range step.Remedy.Lift {
 			isListed := slices.ContainsFunc(lifts, func(line answer.Line) bool { return line.Command == lift })
 			if step.State == sequence.Done && !isListed {
 				lifts = append(lifts, answer.Line{Command: lift})
 			}
 		}
+	}
+	for i := 1; i < len(lifts); i++ {
+		lifts[i].Text = "Let the owner sync. Run this only if ktriage doctor still reports the pause then:"
 	}
 	if len(lifts) > 0 {
 		lifts[0].Text = "The owner is paused. Lift the pause after you have corrected the source:"

@@ -1,10 +1,13 @@
 package sequence
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -31,11 +34,19 @@ var ErrNothingToChange = errors.New("the plan would change nothing")
 
 var errEditMissing = errors.New("its edit is in no journal that this run can read")
 
-// Preview runs the remaining steps as dry runs. It fails if the first one that is needed would be refused.
+var errPauseEnded = errors.New("its pause of the owner is no longer in force, so the owner would revert the edit; the problem needs a new plan")
+
+// Preview runs the remaining steps as dry runs. It fails if the first one that is needed would be refused, or if a pause
+// that the plan has made has ended. That pause is not repeated, because the settings that it has saved may be outdated.
 func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error) {
 	var previews []Preview
 	r.unseen = map[int]bool{}
 	for i, step := range record.Steps {
+		if step.State == Done && ownerchain.IsPause(step.Fix.Action) {
+			if again := r.dryRun(ctx, i, step, []command.Fix{step.Next()}); !again.IsUnneeded {
+				return nil, &StepError{Step: i, Result: Refused, Err: cmp.Or(again.Obstacle, errPauseEnded)}
+			}
+		}
 		if step.State == Done {
 			continue
 		}
@@ -48,7 +59,9 @@ func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error)
 		r.unseen[i] = preview.Text == "" || preview.Restores
 		previews = append(previews, preview)
 	}
-	needed, err := firstNeeded(previews)
+	needed, err := firstNeeded(slices.DeleteFunc(slices.Clone(previews), func(p Preview) bool {
+		return p.Obstacle == nil && ownerchain.IsPause(record.Steps[p.Step].Fix.Action) // it removes no obstacle, and repairs nothing
+	}))
 	if err == nil && !needed && !record.HasStarted() {
 		return nil, ErrNothingToChange
 	}
