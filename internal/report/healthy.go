@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -109,10 +110,11 @@ func (r *Report) Functioning() bool {
 	return reads && !slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.State == function.Fails })
 }
 
-// faulty reports whether a problem is critical, or a setting is at fault.
+// faulty reports whether a problem is critical, or a setting of the cluster is at fault.
 func (r *Report) faulty() bool {
 	return slices.ContainsFunc(slices.Concat(r.Problems, r.Accepted), func(p Problem) bool {
-		return p.Status == checks.Critical || p.Condition == condition.ConfigChanged || trait.Has(p.Condition, trait.InManifest)
+		isOfApplication := p.Impact == impact.Limited && p.Affected.Namespace != "" && !impact.AddOn(p.Affected.Namespace)
+		return p.Status == checks.Critical || p.Condition == condition.ConfigChanged || (trait.Has(p.Condition, trait.InManifest) && !isOfApplication)
 	})
 }
 

@@ -137,6 +137,9 @@ func Of(all []Subject) (Impact, []checks.Status) {
 	}
 	isInOneNamespace := x.Level == Unmeasured && x.Namespace != "" && !AddOn(x.Namespace)
 	x.IsOfWorkloads = (root.harm() == trait.Namespace || root.harm() == trait.Workloads) && (x.Level == Limited || isInOneNamespace)
+	if x.IsOfWorkloads && x.Pods > 0 { // its symptoms show the extent of a message
+		x.Level = Limited
+	}
 	return x, statuses
 }
 
