@@ -105,6 +105,57 @@ func TestANodeStaysCordonedWhenTheOthersAreTainted(t *testing.T) {
 	}
 }
 
+func TestAnEarlierDrainIsNotTakenBack(t *testing.T) {
+	const onDrained = "nodeSelector: {kubernetes.io/hostname: a-bad}, " + smallPod
+	web := pendingPod("web", smallPod, nodesAreClosed, 2*time.Minute)
+	for want, workers := range map[string][]string{
+		"fix object node/w-1 --remove spec.taints[key=maintenance]": twoWorkers(maintenanceTaint)[:1],
+		"fix nodes w-1 w-2 --remove spec.taints[key=maintenance]":   twoWorkers(maintenanceTaint),
+	} {
+		for _, ago := range []time.Duration{5 * time.Minute, 30 * time.Minute} {
+			pending := []string{web, pendingPod("db", onDrained, nodesAreClosed, ago), pendingPod("queue", onDrained, nodesAreClosed, ago)}
+			for stranded := range pending {
+				cluster := clusterOf(append(workers, taintedNode("a-bad", ago, cordonTaint)), pending[:1+stranded]...)
+				if got := firstRepair(t, cluster); got != want {
+					t.Errorf("drained %s ago, which left %d pods Pending: got %q, want %q", ago, stranded, got, want)
+				}
+			}
+		}
+	}
+}
+
+func TestThePoolsTaintStaysWhenTheOtherWorkersAreCordoned(t *testing.T) {
+	const uncordon = "fix nodes w-1 w-2 --remove spec.unschedulable"
+	web := pendingPod("web", smallPod, nodesAreClosed, 2*time.Minute)
+	for _, ago := range []time.Duration{5 * time.Minute, 20 * time.Minute} {
+		var pool []string
+		for _, name := range []string{"ml-1", "ml-2", "ml-3"} {
+			pool = append(pool, taintedNode(name, ago, "{key: team, value: ml, effect: NoSchedule}"))
+		}
+		for _, pending := range [][]string{{web}, {web, pendingPod("trainer", hugePod, nodesAreClosed, 4*time.Minute)}} {
+			if got := firstRepair(t, clusterOf(append(twoWorkers(cordonTaint), pool...), pending...)); got != uncordon {
+				t.Errorf("tainted %s ago, %d pods: got %q, want %q", ago, len(pending), got, uncordon)
+			}
+		}
+		rebooting := strings.Replace(taintedNode("w-1", 6*time.Minute, cordonTaint), "manager: kubectl", "manager: kured", 1)
+		if got := allRemedies(t, clusterOf(append(pool, rebooting), web), pods.Unschedulable); !strings.Contains(got, "wait for kured") || strings.Contains(got, "key=team") {
+			t.Errorf("tainted %s ago, beside a node that reboots: got\n%s", ago, got)
+		}
+	}
+}
+
+func TestAToleratedTaintIsNoReasonToTakeBackAnEarlierCordon(t *testing.T) {
+	web := pendingPod("web", smallPod, nodesAreClosed, 2*time.Minute)
+	tolerant := pendingPod("trainer", "tolerations: [{key: maintenance, operator: Exists}], "+hugePod, "Insufficient memory", aMonth)
+	for _, ago := range []time.Duration{5 * time.Minute, 30 * time.Minute, 5 * time.Hour} {
+		cluster := clusterOf(append(twoWorkers(maintenanceTaint), taintedNode("a-bad", ago, cordonTaint)), web, tolerant)
+		got := allRemedies(t, cluster, pods.Unschedulable)
+		if got == "" || strings.Contains(got, "fix object node/a-bad") || strings.Contains(firstRepair(t, cluster), "a-bad") {
+			t.Errorf("cordoned %s ago: got\n%s", ago, got)
+		}
+	}
+}
+
 func TestTheRepairNamesTheVictimsThatItFrees(t *testing.T) {
 	const want = "remove taint maintenance from nodes w-1 and w-2; this frees Deployment shop/cart and Deployment shop/web $"
 	for _, bystander := range []string{"aaa", "zzz"} {
@@ -147,6 +198,14 @@ func TestARaisedRequestIsTakenBack(t *testing.T) {
 			}
 		})
 	}
+
+	inEveryOrder([]string{
+		web, pendingPod("aaa", requesting("7"), cpuIsShort, 4*time.Minute), pendingPod("zzz", requesting("7"), cpuIsShort, 2*time.Minute),
+	}, func(pending []string) {
+		if got := firstRepair(t, clusterOf(twoWorkers(), pending...)+byName(pending...)+rollout); got != want {
+			t.Errorf("beside two others: got %q, want %q", got, want)
+		}
+	})
 
 	running := func(node string) string {
 		return fmt.Sprintf("---\nmetadata: {name: web-old0-%[1]s, namespace: shop}\nspec: {nodeName: %[1]s, %[2]s}\nstatus: {phase: Running}\n", node, requesting("3"))
@@ -203,9 +262,13 @@ func TestOnlyANodeThatHasRegisteredAgainIsLabelled(t *testing.T) {
 	}
 	const waited = 3 * time.Minute
 	back := registered("x-1", "")
+	drained := strings.Replace(taintedNode("s-1", waited, cordonTaint), "labels: {", "labels: {disk: ssd, ", 1)
 	for name, tc := range map[string]struct{ cluster, want string }{
 		"it has registered again":     {cluster(waited, aMonth, back) + deleted("x-1"), "fix object node/x-1 --set metadata.labels.disk=ssd"},
-		"beside a new node":           {cluster(waited, aMonth, registered("a-new", ""), back) + deleted("x-1"), "fix object node/x-1 --set metadata.labels.disk=ssd"},
+		"only an Event says which":    {cluster(waited, aMonth, registered("a-new", ""), back) + deleted("x-1"), anyNode},
+		"the pod's node is deleted":   {cluster(waited, aMonth, back) + deleted("x-1", "s-1"), anyNode},
+		"the pod's node is drained":   {cluster(waited, aMonth, back, drained) + deleted("x-1"), "fix object node/s-1 --remove spec.unschedulable"},
+		"the label is restricted":     {strings.ReplaceAll(cluster(waited, aMonth, back), "disk:", "node-restriction.kubernetes.io/disk:") + deleted("x-1"), ""},
 		"another node was deleted":    {cluster(waited, aMonth, back) + deleted("x-0"), anyNode},
 		"two have registered again":   {cluster(waited, aMonth, back, registered("x-2", "")) + deleted("x-1", "x-2"), anyNode},
 		"the workload is new":         {cluster(waited, waited, back) + deleted("x-1"), anyNode},
@@ -228,6 +291,17 @@ func TestAQuotaIsNotRaisedForARecentWorkloadThatNeverFitted(t *testing.T) {
 		want := `this frees Deployment shop/cart and Deployment shop/web $ fix object resourcequota/small -n shop --set spec.hard["requests.memory"]=6Gi`
 		if !strings.Contains(got, want) || strings.Contains(got, "trainer") {
 			t.Errorf("got\n%swant %q", got, want)
+		}
+	})
+}
+
+func TestAQuotaIsNotRaisedForAMisfitBetweenTwoVictims(t *testing.T) {
+	inEveryOrder([]string{
+		rejectedByQuota("api", "1Gi", 10*time.Minute), rejectedByQuota("trainer", "4Ti", 8*time.Minute), rejectedByQuota("web", "1Gi", 3*time.Minute),
+	}, func(sets []string) {
+		got := firstRepair(t, fullQuota+strings.Join(sets, "---\n"), controllers.FailedCreate)
+		if want := `fix object resourcequota/small -n shop --set spec.hard["requests.memory"]=6Gi`; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 }

@@ -60,6 +60,7 @@ type Change struct {
 	leavesObstacle bool
 
 	restores      bool // it undoes what closed a node that is meant for the pod
+	undoesRollout bool // it takes back the rollout that brought all obstacles
 	keepsRollout  bool // it is better than taking back the rollout that brought the obstacle
 	rollsInPlace  bool // it lets a rollout use the place of its own old pods
 	lacksCapacity bool // it only says how much room is missing

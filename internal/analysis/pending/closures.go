@@ -24,6 +24,8 @@ type closure struct {
 	proof
 	// stopsAllPods says that it was the last to close workers, and has left none for an ordinary pod.
 	stopsAllPods bool
+	// isOvertaken says that it yields to a later closure, after which pods began to wait.
+	isOvertaken bool
 }
 
 func (c closure) at() time.Time { return c.parts[0].at }
@@ -54,9 +56,10 @@ func (c closure) on(names []string) closure {
 
 // findClosures returns those that hold pods up, the best one to take back first.
 func (g *grouper) findClosures() (found []closure) {
-	for _, c := range g.possibleClosures() {
+	for _, c := range g.possibleClosures(g.reservesNodes) {
+		c.isOvertaken = len(g.overtakenFor(c.parts[0])) > 0
 		workers := c.on(namesOf(workersAmong(g.nodeEditor().nodes)))
-		if len(workers.parts) > 0 && g.stopsAllPods(workers) {
+		if !c.isOvertaken && len(workers.parts) > 0 && g.stopsAllPods(workers) {
 			c, c.stopsAllPods = workers, true
 		}
 		c.proof = g.prove(c.undo(), func(v victim) bool { return g.mayReopenFor(v, c, found) })
@@ -76,6 +79,7 @@ func (g *grouper) findClosures() (found []closure) {
 	slices.SortStableFunc(found, func(a, b closure) int {
 		return cmp.Or(
 			order.TrueFirst(isRecent(a), isRecent(b)),
+			order.TrueFirst(!a.isOvertaken, !b.isOvertaken),
 			len(b.freed)-len(a.freed),
 			len(b.parts[0].nodes)-len(a.parts[0].nodes),
 			order.TrueFirst(a.parts[0].isCordon(), b.parts[0].isCordon()),
@@ -85,10 +89,39 @@ func (g *grouper) findClosures() (found []closure) {
 	return found
 }
 
-// possibleClosures returns the latest first. A taint that reserves nodes is in none.
-func (g *grouper) possibleClosures() (all []closure) {
+// findBlockers returns the closures to which an earlier operation yields, whether or not a plan may take them back.
+// The proof of each has only the victims that began to wait after it.
+func (g *grouper) findBlockers() (found []closure) {
+	for _, c := range g.possibleClosures(marksPool) {
+		if slices.ContainsFunc(g.operations(), func(o operation) bool { return o.yieldsTo(c.parts[0]) }) {
+			c.proof = g.prove(c.undo(), func(v victim) bool { return v.beganAfter(c.at()) })
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+// overtakenFor returns the workloads that were blocked by a later closure than an operation.
+func (g *grouper) overtakenFor(o operation) (blocked []Workload) {
+	isSame := func(part operation) bool { return part.taint == o.taint && part.at.Equal(o.at) }
+	for _, c := range g.blockers() {
+		if o.yieldsTo(c.parts[0]) && !slices.ContainsFunc(c.parts, isSame) {
+			blocked = append(blocked, c.freed...)
+		}
+	}
+	return blocked
+}
+
+// isDeliberate reports whether an operation was probably made on purpose, because a workload began to wait long after it,
+// or only after a later one.
+func (g *grouper) isDeliberate(o operation, w Workload, since time.Time) bool {
+	return o.isLongBefore(since) || slices.Contains(g.overtakenFor(o), w)
+}
+
+// possibleClosures returns the latest first. A taint that is left out is the first part of none.
+func (g *grouper) possibleClosures(isLeftOut func(key string) bool) (all []closure) {
 	for _, o := range g.operations() {
-		if !o.isCordon() && g.reservesNodes(o.taint.Key) || len(all) >= mostClosures {
+		if !o.isCordon() && isLeftOut(o.taint.Key) || len(all) >= mostClosures {
 			continue
 		}
 		parts := []operation{o}
@@ -113,7 +146,7 @@ func (g *grouper) mayReopenFor(v victim, c closure, later []closure) bool {
 	isEnough := func(other closure) bool {
 		return other.parts[0].taint == o.taint && other.at().After(o.at) && other.frees(v.Workload)
 	}
-	if o.isLongBefore(v.waiter.Since) || slices.ContainsFunc(later, isEnough) {
+	if g.isDeliberate(o, v.Workload, v.waiter.Since) || slices.ContainsFunc(later, isEnough) {
 		return false
 	}
 	runsThere := func(node string) bool { return slices.Contains(o.nodes, node) && !g.isDedicated(v.pod, node, o.taint) }
@@ -179,7 +212,7 @@ func (g *grouper) keptClosed(x Group, c fit.Change) (names []string) {
 		}
 		i := slices.IndexFunc(all, func(o operation) bool { return o.isUndoneBy(e) })
 		isLater := func(o operation) bool { return o.taint == all[i].taint && slices.ContainsFunc(o.nodes, x.isCandidate) }
-		if i < 0 || all[i].isLongBefore(x.Since) || slices.ContainsFunc(all[:i], isLater) || (hasBest && !best.isUndoneBy(e)) {
+		if i < 0 || g.isDeliberate(all[i], x.workload(), x.Since) || slices.ContainsFunc(all[:i], isLater) || (hasBest && !best.isUndoneBy(e)) {
 			names = append(names, e.Object.Name)
 		}
 	}

@@ -122,14 +122,13 @@ func notCreated(in Input, example string) []Group {
 	return out
 }
 
-// withoutMisfits leaves out the workloads that were rejected before the others, and of which not one pod would fit into the
-// empty quota. They wait for a reason of their own.
+// withoutMisfits leaves out the workloads of which not one pod would fit into the empty quota, if there are others.
+// They wait for a reason of their own.
 func withoutMisfits(all []refusal) []refusal {
-	others := slices.DeleteFunc(slices.Clone(all), refusal.exceedsQuota)
-	return slices.DeleteFunc(slices.Clone(all), func(r refusal) bool {
-		isNotLater := func(other refusal) bool { return !other.SaidAt.After(r.SaidAt) }
-		return len(others) > 0 && r.exceedsQuota() && !r.SaidAt.IsZero() && !slices.ContainsFunc(others, isNotLater)
-	})
+	if others := slices.DeleteFunc(slices.Clone(all), refusal.exceedsQuota); len(others) > 0 {
+		return others
+	}
+	return all
 }
 
 func (r refusal) exceedsQuota() bool {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -75,27 +76,54 @@ func (g *grouper) giveBack(x Group, wanted map[string]string, names []string, re
 	return g.nodeEditor().label(summary, wanted, names...).restoring(edits, proof), proof.frees(x.workload())
 }
 
-// NodesNewerThan returns the nodes that have registered since a time.
-func (g Group) NodesNewerThan(since time.Time) (nodes []*corev1.Node) {
+// OnlyNodeNewerThan returns the node that has registered since a time. It is nil if there is none, or several.
+func (g Group) OnlyNodeNewerThan(since time.Time) (only *corev1.Node) {
 	if g.grouper == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(g.grouper.in.World.Nodes), func(node *corev1.Node) bool { return node.CreationTimestamp.Time.Before(since) })
+	for _, node := range g.grouper.in.World.Nodes {
+		if node.CreationTimestamp.Time.Before(since) {
+			continue
+		}
+		if only != nil {
+			return nil
+		}
+		only = node
+	}
+	return only
 }
 
-// Relabel returns the change that gives the example's labels to a node that has registered again without them.
-// There is none if the pod would still not fit, or if the node has another value, and so belongs to another pool.
-func (g Group) Relabel(node *corev1.Node) (Change, bool) {
-	missing := g.grouper.model.MissingLabels(g.grouper.pods[g.pod.ID()], node.Name)
+// LostLabels returns the example's labels that a node may have lost when it registered again. There are none if another
+// node has them, because the pod may have run there. Nor are there if the node has another value, and so belongs to
+// another pool, or if one of them isolates nodes, which only an administrator may decide.
+func (g Group) LostLabels(node *corev1.Node) map[string]string {
+	missingOn := func(n *corev1.Node) map[string]string {
+		return g.grouper.model.MissingLabels(g.grouper.pods[g.pod.ID()], n.Name)
+	}
+	missing := missingOn(node)
 	for key := range missing {
-		if _, isSet := node.Labels[key]; isSet {
-			return Change{}, false
+		if _, isSet := node.Labels[key]; isSet || isRestricted(key) {
+			return nil
 		}
 	}
-	if len(missing) == 0 {
-		return Change{}, false
+	hasThem := func(other *corev1.Node) bool {
+		return len(missingOn(other)) == 0 || labels.SelectorFromValidatedSet(missing).Matches(labels.Set(other.Labels))
 	}
-	c, helps := g.grouper.giveBack(g, missing, []string{node.Name}, ", because it has registered again without that label")
+	if slices.ContainsFunc(g.grouper.in.World.Nodes, hasThem) {
+		return nil
+	}
+	return missing
+}
+
+// isRestricted reports whether a label is of the namespace that the NodeRestriction admission plugin keeps kubelets from setting.
+func isRestricted(key string) bool {
+	prefix, _, _ := strings.Cut(key, "/")
+	return strings.HasSuffix("."+prefix, "."+corev1.LabelNamespaceNodeRestriction)
+}
+
+// Relabel returns the change that gives its lost labels back to a node. There is none if the example would still not fit.
+func (g Group) Relabel(node *corev1.Node, lost map[string]string) (Change, bool) {
+	c, helps := g.grouper.giveBack(g, lost, []string{node.Name}, ", because it has registered again without that label")
 	return c.unless("the node now has another purpose"), helps
 }
 

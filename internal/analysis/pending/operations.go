@@ -37,6 +37,13 @@ func (o operation) isLongBefore(since time.Time) bool {
 	return !o.at.IsZero() && since.Sub(o.at) > closedLongAgo
 }
 
+// yieldsTo reports whether another operation is later, and the likelier cause of what both could explain.
+// Within one incident, an operation on several nodes yields only to one on more nodes.
+func (o operation) yieldsTo(other operation) bool {
+	isNarrower := len(o.nodes) == 1 || len(o.nodes) < len(other.nodes)
+	return !o.at.IsZero() && other.at.After(o.at) && (isNarrower || other.at.Sub(o.at) > sameIncident)
+}
+
 // undo returns the edits that take the operation back.
 func (o operation) undo() (edits []fit.Edit) {
 	for _, name := range o.nodes {
@@ -68,8 +75,7 @@ func (g *grouper) findOperations() (all []operation) {
 		}
 		for _, t := range node.Spec.Taints {
 			if t.Key != corev1.TaintNodeUnschedulable && t.Effect != corev1.TaintEffectPreferNoSchedule {
-				taint := fit.Taint{Key: t.Key, Value: t.Value, Effect: string(t.Effect)}
-				single = append(single, operation{taint, []string{node.Name}, lastWritten(node, taintsField)})
+				single = append(single, tainting(node, t))
 			}
 		}
 	}
@@ -90,6 +96,11 @@ func (g *grouper) findOperations() (all []operation) {
 	return all
 }
 
+// tainting returns the operation that has put a taint on one node.
+func tainting(node *corev1.Node, t corev1.Taint) operation {
+	return operation{fit.Taint{Key: t.Key, Value: t.Value, Effect: string(t.Effect)}, []string{node.Name}, lastWritten(node, taintsField)}
+}
+
 // isQuarantined reports whether a cordoned node also has a taint of its own, which may mark a fault.
 func (g *grouper) isQuarantined(node *corev1.Node) bool {
 	isOwn := func(key string) bool { return !g.reservesNodes(key) && !g.sweeps()[key] }
@@ -98,11 +109,13 @@ func (g *grouper) isQuarantined(node *corev1.Node) bool {
 
 // reservesNodes reports whether a taint is named like that of a pool, or a workload tolerates it by name.
 func (g *grouper) reservesNodes(key string) bool {
-	return reserves(key) || key == fargate || g.tolerated()[key]
+	return marksPool(key) || g.tolerated()[key]
 }
 
+func marksPool(key string) bool { return reserves(key) || key == fargate }
+
 // findSweeps returns the keys of the taints that were put on all workers, apart from pools and nodes that are out of
-// service. Such a taint reserves no node, and marks no fault.
+// service. Such a taint reserves no node, and marks no fault. A held node will be back, so it is not out of service.
 func (g *grouper) findSweeps() map[string]bool {
 	workers := workersAmong(g.nodeEditor().nodes)
 	tainted := map[string][]*corev1.Node{}
@@ -114,26 +127,58 @@ func (g *grouper) findSweeps() map[string]bool {
 	sweeps := map[string]bool{}
 	for key, nodes := range tainted {
 		isAutomatic := kube.IsManagedTaint(key) || kube.IsAutoscalerTaint(key)
-		sweeps[key] = !isAutomatic && !g.reservesNodes(key) && isSweep(key, nodes, workers)
+		sweeps[key] = !isAutomatic && !g.reservesNodes(key) && g.isSweep(key, nodes, workers)
 	}
 	return sweeps
 }
 
-func isSweep(key string, tainted, workers []*corev1.Node) bool {
+func (g *grouper) isSweep(key string, tainted, workers []*corev1.Node) bool {
 	areAllCordoned := !slices.ContainsFunc(tainted, func(node *corev1.Node) bool { return !node.Spec.Unschedulable })
 	at, spared := lastClosed(tainted), 0
+	var lastCordon time.Time
 	for _, node := range workers {
 		if isPool(node) || slices.Contains(closingTaints(node), key) {
 			continue
 		}
 		cordoned := lastWritten(node, cordonField)
 		wasCordonedBefore := !cordoned.IsZero() && at.Sub(cordoned) > closedTogether
-		if !node.Spec.Unschedulable || (areAllCordoned && !wasCordonedBefore) {
+		if !node.Spec.Unschedulable || g.nodeEditor().isHeld(node.Name) || (areAllCordoned && !wasCordonedBefore) {
 			return false
 		}
-		spared++
+		if spared++; cordoned.After(lastCordon) {
+			lastCordon = cordoned
+		}
 	}
-	return len(tainted) >= min(2, spared)
+	return len(tainted) >= min(2, spared) && !g.waitsOnlySince(lastCordon, key, tainted)
+}
+
+// waitsOnlySince reports whether a cordon came after a taint, and most victims of that taint began to wait only then.
+// Until then they had other nodes.
+func (g *grouper) waitsOnlySince(cordoned time.Time, key string, tainted []*corev1.Node) bool {
+	at := lastClosed(tainted)
+	if at.IsZero() || !cordoned.After(at) {
+		return false
+	}
+	var untaint []fit.Edit
+	for _, node := range tainted {
+		for _, t := range node.Spec.Taints {
+			if t.Key == key {
+				untaint = append(untaint, tainting(node, t).undo()...)
+			}
+		}
+	}
+	freed := g.prove(untaint, func(victim) bool { return true })
+	var before, after int
+	for _, v := range g.victims() {
+		switch {
+		case v.pod != nil && !freed.frees(v.Workload):
+		case v.beganAfter(cordoned):
+			after++
+		case v.beganAfter(at):
+			before++
+		}
+	}
+	return after > before
 }
 
 // lastClosed returns when the last of some nodes was cordoned or tainted. It is zero if that is unknown.
@@ -172,7 +217,7 @@ func closingTaints(node *corev1.Node) (keys []string) {
 }
 
 func isPool(node *corev1.Node) bool {
-	return !isLeaving(node) && slices.ContainsFunc(closingTaints(node), func(key string) bool { return reserves(key) || key == fargate })
+	return !isLeaving(node) && slices.ContainsFunc(closingTaints(node), marksPool)
 }
 
 // isLeaving reports whether a node is failing or being removed.

@@ -39,10 +39,16 @@
 //
 // The repair of a problem is built from all its victims (shared.go). A workload with more obstacles than the others, or
 // one that has waited far longer, is left out. Of the other workloads' first changes, the one that most of them need wins.
+// If a rollout is known to have blocked a workload, only its changes and those that reopen nodes are counted.
 //
 // Nodes are reopened by taking back one operation: a cordon or a taint that was put on them within ten minutes
-// (operations.go). The model tries each operation for every waiting workload. Of those in the last hour before the
-// latest, the one that frees most workloads wins, and then the one with most nodes (closures.go).
+// (operations.go). The model tries each operation for every waiting workload (closures.go). A workload that began to wait
+// after a later operation is not credited to an earlier one, even if no plan may take the later one back. The exception is
+// an earlier operation of the same hour on several nodes, and on at least as many as the later one.
+// Of the operations in the last hour before the latest, one that was not overtaken in this way wins. Next comes the one that
+// frees most workloads, and then the one with most nodes.
+// A taint on all workers that are in service reserves none of them. That does not hold if another worker is held, or was
+// cordoned after the taint and before most of its victims began to wait.
 // No plan reopens a node that was closed over a day before the pods began to wait.
 // No change reopens a node while the program that has closed it, such as kured, is at work: see [placement.World.HeldNodes].
 //
@@ -54,6 +60,11 @@
 //   - A quota that the pods exceed: lower their requests or limits, unless that takes over three quarters of an amount
 //     that the quota could meet.
 //   - A LimitRange: set the request or limit that it allows.
+//
+// A quota is not raised for a workload whose pod exceeds all of it, if the quota also rejects others.
+//
+// A node that has registered again gets a pod's labels only if no other node is as new, and no other has them (labels.go).
+// Labels of node-restriction.kubernetes.io are never set on that evidence.
 package pending
 
 import (
@@ -365,6 +376,7 @@ type grouper struct {
 	victims    func() []victim
 	operations func() []operation
 	closures   func() []closure
+	blockers   func() []closure
 	sweeps     func() map[string]bool
 	tolerated  func() map[string]bool
 }
@@ -372,7 +384,7 @@ type grouper struct {
 func newGrouper(in Input) *grouper {
 	g := &grouper{in: in, by: map[string]*Group{}, spans: map[string]span{}, logged: loggedByAutoscaler(in.Logs)}
 	g.victims, g.operations, g.closures = sync.OnceValue(g.findVictims), sync.OnceValue(g.findOperations), sync.OnceValue(g.findClosures)
-	g.sweeps, g.tolerated = sync.OnceValue(g.findSweeps), sync.OnceValue(g.findTolerated)
+	g.sweeps, g.tolerated, g.blockers = sync.OnceValue(g.findSweeps), sync.OnceValue(g.findTolerated), sync.OnceValue(g.findBlockers)
 	if in.World != nil {
 		c := in.World.Cluster
 		if len(in.Configured) > 0 && len(c.Profiles) == 0 {

@@ -24,6 +24,9 @@ type victim struct {
 	replicas int
 }
 
+// beganAfter reports whether the victim began to wait at some time or later.
+func (v victim) beganAfter(at time.Time) bool { return !v.waiter.Since.Before(at) }
+
 // findVictims returns them in the order of their workloads' names.
 func (g *grouper) findVictims() (all []victim) {
 	type key struct {
@@ -242,6 +245,7 @@ func (t Table) rejectedLike(example Group) (groups []Group) {
 
 // choose ranks the first changes of some workloads by how many of them need that sort of change. It returns the group
 // with the best one. If that edits only its own workload, it is repeated for the others that need it.
+// If a rollout is known to have blocked a workload, changes without such evidence are left out, however many need them.
 func choose(groups []Group, advise func(Group) Group) Group {
 	var candidates [][]Group
 	for _, x := range groups {
@@ -253,6 +257,10 @@ func choose(groups []Group, advise func(Group) Group) Group {
 		if !slices.ContainsFunc(candidates[i], func(other Group) bool { return other.workload() == x.workload() }) {
 			candidates[i] = append(candidates[i], x)
 		}
+	}
+	blamesRollout := func(c []Group) bool { return slices.ContainsFunc(c, Group.blamesRollout) }
+	if slices.ContainsFunc(candidates, blamesRollout) {
+		candidates = slices.DeleteFunc(candidates, func(c []Group) bool { return !blamesRollout(c) && !c[0].firstChange().restores })
 	}
 	best := slices.MinFunc(candidates, func(a, b []Group) int {
 		x, y := a[0].firstChange(), b[0].firstChange()
@@ -267,6 +275,10 @@ func choose(groups []Group, advise func(Group) Group) Group {
 	return joined(best)
 }
 
+func (g Group) blamesRollout() bool {
+	return slices.ContainsFunc(g.Changes, func(c Change) bool { return c.undoesRollout })
+}
+
 func (g Group) firstChange() Change {
 	if len(g.Changes) == 0 {
 		return Change{}
@@ -279,7 +291,7 @@ func (g Group) needsSameAs(other Group) bool {
 	a, b := g.firstChange(), other.firstChange()
 	isSameKind := func(a, b fit.Edit) bool { return a.Kind == b.Kind }
 	return g.key == other.key && slices.EqualFunc(a.Edits, b.Edits, isSameKind) && a.editsOnlyItsWorkload() == b.editsOnlyItsWorkload() &&
-		a.keepsRollout == b.keepsRollout && a.rollsInPlace == b.rollsInPlace && a.editsPolicy == b.editsPolicy
+		a.keepsRollout == b.keepsRollout && a.rollsInPlace == b.rollsInPlace && a.editsPolicy == b.editsPolicy && a.undoesRollout == b.undoesRollout
 }
 
 func (c Change) editsOnlyItsWorkload() bool {

@@ -116,12 +116,12 @@ func (g Group) Undo(r Rollback) Change {
 	if len(r.Restore) > 0 {
 		s.siblings = g.siblings
 		c := s.patch(fmt.Sprintf("take back the part of the rollout of %s that %s, and keep the rest", s.holder(), r.What), r.Restore...)
-		c.Harm, c.leavesObstacle = fit.PodOnly, r.LeavesObstacle
+		c.Harm, c.leavesObstacle, c.undoesRollout = fit.PodOnly, r.LeavesObstacle, !r.LeavesObstacle
 		return c.unless("that change is intended, and a node for it is yet to be added")
 	}
 	c := decide(fmt.Sprintf("roll %s back to revision %d, from before the rollout that %s", s.holder(), r.To, r.What),
 		s.kubectl("rollout undo %s --to-revision=%d", s.object(), r.To))
-	c.Harm, c.target = fit.PodOnly, s.target(false)
+	c.Harm, c.target, c.undoesRollout = fit.PodOnly, s.target(false), !r.LeavesObstacle
 	c.Cost = effect.Cost{Confined: true, Undo: effect.Undo(fmt.Sprintf("roll forward to revision %d", r.From))}
 	if r.Replaced > 0 {
 		c.Cost.Restarts = checks.Count(r.Replaced, "running replica")

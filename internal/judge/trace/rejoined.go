@@ -1,7 +1,6 @@
 package trace
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,30 +16,34 @@ import (
 const displacedWithin = 10 * time.Minute
 
 // relabel returns the change for a pod that lost its node when that was deleted, if the node has registered again without the
-// pod's labels. There is none if that could be one of several nodes.
+// pod's labels. Tenants can write Events, so only Node objects choose the node: no other has registered since about then.
 func (p *admitted) relabel(g pending.Group) (pending.Change, bool) {
-	var found []pending.Change
-	for _, node := range g.NodesNewerThan(g.Since.Add(-displacedWithin)) {
-		if change, helps := g.Relabel(node); helps && p.t.wasDeletedAt(node, g.Since) && p.isReplacement(g) {
-			found = append(found, change)
-		}
-	}
-	if len(found) != 1 {
+	node := g.OnlyNodeNewerThan(g.Since.Add(-displacedWithin))
+	if node == nil {
 		return pending.Change{}, false
 	}
-	return found[0], true
+	lost := g.LostLabels(node)
+	if len(lost) == 0 || !p.isReplacement(g) || !p.t.wasDeletedAlone(node, g.Since) {
+		return pending.Change{}, false
+	}
+	return g.Relabel(node, lost)
 }
 
-// wasDeletedAt reports whether an earlier Node of the same name was deleted at about some time.
+// wasDeletedAlone reports whether an earlier Node of the same name was deleted at about some time, and no other since about then.
 // Source of the Event: k8s.io/kubernetes, pkg/controller/nodelifecycle, monitorNodeHealth.
-func (t *Tracer) wasDeletedAt(node *corev1.Node, at time.Time) bool {
+func (t *Tracer) wasDeletedAlone(node *corev1.Node, at time.Time) (wasDeleted bool) {
 	const reason = "RemovingNode"
-	events := t.read(fact(kind{"v1", "Event"}, metav1.NamespaceDefault, "", "reason="+reason))
-	return slices.ContainsFunc(events.items, func(o objects.Object) bool {
+	for _, o := range t.read(fact(kind{"v1", "Event"}, metav1.NamespaceDefault, "", "reason="+reason)).items {
 		e, isEvent := o.(*corev1.Event)
-		isOfNode := isEvent && e.InvolvedObject.Kind == nodeKind.name && e.InvolvedObject.Name == node.Name
-		return isOfNode && e.Reason == reason && e.LastTimestamp.Sub(at).Abs() <= displacedWithin
-	})
+		if !isEvent || e.InvolvedObject.Kind != nodeKind.name || e.Reason != reason || at.Sub(e.LastTimestamp.Time) > displacedWithin {
+			continue
+		}
+		if e.InvolvedObject.Name != node.Name {
+			return false
+		}
+		wasDeleted = wasDeleted || e.LastTimestamp.Sub(at) <= displacedWithin
+	}
+	return wasDeleted
 }
 
 // isReplacement reports whether the pod's template was in use well before the pod was created. A new workload, or a new
