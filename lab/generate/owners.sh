@@ -126,7 +126,7 @@ sync_argocd() {
 			resources: map({group: group, kind, namespace: .metadata.namespace, name: .metadata.name, status: "Synced"})}}' $dir/objects.json)
 }
 
-# Flux applies on the server side, and skips each object whose live copy has the annotation that disables it.
+# Flux applies on the server side, and skips each object whose live copy has the label or annotation that disables it.
 # Source: apply in fluxcd/kustomize-controller, internal/controller/kustomization_controller.go.
 register_flux() {
 	kubectl apply -f - <<-END
@@ -141,7 +141,7 @@ sync_flux() {
 	[ "$suspended" != true ] || return 0
 	jq -c '.[]' $dir/objects.json | kubectl get --ignore-not-found -f - -o json |
 		jq -s --arg name $2 --slurpfile source $dir/objects.json 'def id: [.kind, .metadata.namespace, .metadata.name];
-			[.[] | (.items // [.])[] | select(.metadata.annotations["kustomize.toolkit.fluxcd.io/reconcile"] == "disabled") | id] as $skipped |
+			[.[] | (.items // [.])[] | select((.metadata.labels + .metadata.annotations)["kustomize.toolkit.fluxcd.io/reconcile"] == "disabled") | id] as $skipped |
 			$source[0] | map(select(id | IN($skipped[]) | not) |
 				.metadata.labels += {"kustomize.toolkit.fluxcd.io/name": $name, "kustomize.toolkit.fluxcd.io/namespace": "flux-system"})' |
 		apply_objects --server-side --force-conflicts --field-manager=kustomize-controller
