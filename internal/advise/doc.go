@@ -42,6 +42,49 @@
 // If the owner would revert it, the repair becomes two: the change of the source, and the edit after a pause of the owner.
 // The pause comes first only in an outage (lasting.go).
 //
+// # What an owner reverts
+//
+// The owner of an API object is found through controller references and the tools' labels, annotations and field
+// managers. The search ends at a repository, a Helm release or an object without an owner. These owners revert an edit
+// by themselves, so the result of the edit alone is IMPROVED:
+//
+//   - Argo CD with selfHeal, or automated with a commit since its last sync.
+//   - A Flux Kustomization, or a HelmRelease that corrects drift, within spec.interval.
+//   - Argo CD or Flux, if its settings cannot be read.
+//   - kube-apiserver, for its default APF objects.
+//   - An operator, OLM, Cluster API or the add-on manager.
+//
+// The result is FIXED in these cases:
+//
+//   - The owner is another Application or HelmRelease, Helm, k3s, RKE2, EKS or Kubespray.
+//   - Argo CD or Flux is paused, skips the object, ignores the field, or no longer has the object in its source.
+//   - By managedFields, the owner does not set the field.
+//
+// # Conditions of a step
+//
+// A step can start with "Do this only if" or "Skip this if". If the run can decide such a condition, a true one is not
+// printed, and a false one removes the step. These facts decide:
+//
+//   - Stopping a workload that overloads the API server: whether a Service selects its pods. A host port or a Service
+//     for metrics leaves the question open.
+//   - Deleting an unavailable APIService: whether its Service, endpoints or workload remain.
+//   - Setting --cluster-cidr: whether the range contains the pod CIDR of every node.
+//   - Renewing the certificates of an API server that cannot reach etcd: whether the TLS error is about its own.
+//   - Taking the scheduler's Lease from an unknown holder: whether pods wait without a scheduling attempt.
+//   - Raising a client's rate limit: the latency and the free seats of the API server.
+//   - Raising etcd's quota: a guard of the edit, which measures the free space on each member's disk.
+//
+// A revert asks whether the change was made on purpose (intent.go). It does not ask if the change is confirmed to have
+// stopped its component, or to have taken away what a failing function needs. Nor does it ask if a setting is the only
+// suspect of a critical problem, and an error on its node points to it. It still asks if the revert loses something or
+// replaces a security setting, or if the change is a usual way to switch something off, such as a scale to 0.
+//
+// # A full etcd
+//
+// If live objects fill the database, the choices are to delete them and to raise the quota. Deleting comes first for
+// Events and old Helm revisions. During the alarm it also comes first for a scanner's reports, if that frees enough and
+// is faster than restarting every member. For Jobs and other objects, the larger quota comes first, as it loses no data.
+//
 // # What a revert restores
 //
 // The earlier value comes from one of these sources:
