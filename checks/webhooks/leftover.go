@@ -29,10 +29,10 @@ func isUninstalled(p *checks.Pass, backend webhooks.Service, owner ownership.Own
 func isGitOps(o ownership.Owner) bool { return o.Tool == ownership.ArgoCD || o.Tool == ownership.Flux }
 
 // isLeftInSource reports whether Argo CD or Flux applies a webhook without its backend. If the source still had the
-// backend, they would have created its Service, unless the webhook rejects that.
+// backend, they would have created its Service, unless its namespace is gone or the webhook rejects that.
 func isLeftInSource(p *checks.Pass, h hook) bool {
-	rejectsInstall := h.Takes("", "services", admissionv1.Create) || h.Takes("", "namespaces", admissionv1.Create)
-	return isGone(p, h.Service) && isGitOps(h.Owner) && h.Closed && !rejectsInstall
+	canInstall := h.reach != nil && h.reach.HasServiceNamespace() && !h.Takes("", "services", admissionv1.Create)
+	return isGone(p, h.Service) && isGitOps(h.Owner) && h.Closed && canInstall
 }
 
 // areLeftovers reports whether the backends of all the webhooks seem to be gone for good.
