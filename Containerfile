@@ -2,7 +2,7 @@
 # with a version, for each platform:
 #
 #   podman build --build-arg VERSION=v1.2.3 -t ghcr.io/ktriage/ktriage:v1.2.3 .
-FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.27 AS build
 ARG TARGETOS TARGETARCH VERSION=dev
 WORKDIR /src
 COPY go.mod go.sum ./

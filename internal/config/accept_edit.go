@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/xhit/go-str2duration/v2"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/ktriage/ktriage/internal/report"
 )

@@ -8,7 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/v2/parser"
+	goldhtml "github.com/yuin/goldmark/v2/renderer/html"
 
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
@@ -76,7 +77,8 @@ func TestOtherFormatsHaveEverySentenceOfTheText(t *testing.T) {
 		t.Errorf("the Markdown has %d bytes, want under 6 KB", size)
 	}
 	var fromMarkdown strings.Builder
-	if err := goldmark.Convert([]byte(as("markdown")), &fromMarkdown); err != nil {
+	markdown := []byte(as("markdown"))
+	if err := goldhtml.New().Render(&fromMarkdown, markdown, parser.New().Parse(markdown)); err != nil {
 		t.Fatal(err)
 	}
 	var digest struct{ Answer answer.Answer }

@@ -1,6 +1,6 @@
 module github.com/ktriage/ktriage/lab/crictl
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/Masterminds/semver/v3 v3.4.0 // indirect

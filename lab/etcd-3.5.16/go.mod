@@ -1,6 +1,6 @@
 module github.com/ktriage/ktriage/lab/etcd-3.5.16
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	go.etcd.io/etcd/etcdctl/v3

@@ -1,6 +1,6 @@
 module github.com/ktriage/ktriage/lab/kine
 
-go 1.26.5
+go 1.27.0
 
 tool github.com/k3s-io/kine
 

@@ -1,6 +1,6 @@
 module github.com/ktriage/ktriage/lab/local-path-provisioner
 
-go 1.26.6
+go 1.27.0
 
 require github.com/rancher/local-path-provisioner v0.0.37 // indirect
 

@@ -1,6 +1,6 @@
 module github.com/ktriage/ktriage/lab/metrics-server
 
-go 1.26.6
+go 1.27.0
 
 require sigs.k8s.io/metrics-server v0.8.1 // indirect
 

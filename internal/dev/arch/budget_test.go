@@ -27,9 +27,9 @@ var bloats = map[string]string{
 // mayBloat are those that import such a package and do not call it, as the size
 // of the program tells (make size).
 var mayBloat = map[string]string{
-	"html/template":                "is never called",
-	"github.com/spf13/cobra":       "has templates only where a program sets its own",
-	"github.com/google/cel-go/cel": "has one for prompts",
+	"html/template":          "is never called",
+	"github.com/spf13/cobra": "has templates only where a program sets its own",
+	"cel.dev/cel-go/cel":     "has one for prompts",
 }
 
 func TestTheProgramIsLean(t *testing.T) {

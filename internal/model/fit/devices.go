@@ -302,7 +302,7 @@ func (c *cycle) allocate(n *nodeInfo, claims []*resourcev1.ResourceClaim, r *res
 	})
 	reason := "cannot allocate all claims"
 	switch {
-	case errors.Is(err, dra.ErrTooManyWays), errors.As(err, new(*dra.NotUnderstoodError)):
+	case errors.Is(err, dra.ErrTooManyWays), errors.Is(err, dra.ErrSharedCapacity), errors.As(err, new(*dra.NotUnderstoodError)):
 		if len(r.hits) == 0 {
 			c.gaveUp = fmt.Sprintf("whether node %s has a matching set of devices for %s: %v", n.node.Name, claimText(claims), err)
 		}

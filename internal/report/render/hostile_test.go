@@ -15,9 +15,9 @@ import (
 	sarif "github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
-	goldhtml "github.com/yuin/goldmark/renderer/html"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	goldhtml "github.com/yuin/goldmark/v2/renderer/html"
 	"golang.org/x/net/html"
 
 	"github.com/ktriage/ktriage/internal/report"
@@ -62,8 +62,7 @@ func TestHostileTextIsHarmlessInShortMarkdown(t *testing.T) {
 	if err := Render(&source, "markdown", r, Options{}); err != nil {
 		t.Fatal(err)
 	}
-	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithRendererOptions(goldhtml.WithUnsafe()))
-	if err := md.Convert(source.Bytes(), &page); err != nil {
+	if err := convertAsGitHub(source.Bytes(), &page); err != nil {
 		t.Fatal(err)
 	}
 	a := answer.Of(r, answer.Brief)
@@ -235,10 +234,9 @@ func elements(t *testing.T, page []byte, local func(href string) bool) map[strin
 }
 
 func rendersHarmlessly(t *testing.T, out, plain []byte) {
-	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithRendererOptions(goldhtml.WithUnsafe()))
 	count := func(in []byte) map[string]int {
 		var b bytes.Buffer
-		if err := md.Convert(in, &b); err != nil {
+		if err := convertAsGitHub(in, &b); err != nil {
 			t.Fatal(err)
 		}
 		return elements(t, b.Bytes(), func(string) bool { return false })
@@ -268,4 +266,10 @@ func holdsNothingActive(t *testing.T, out, plain []byte) {
 	if b["svg"] == 0 || b["style"] != 1 || !bytes.Contains(plain, []byte(`http-equiv="Content-Security-Policy" content="default-src 'none'; `)) && !bytes.Contains(plain, []byte("default-src &#39;none&#39;;")) {
 		t.Error("the page has no drawing, or no policy")
 	}
+}
+
+// convertAsGitHub renders GitHub Flavored Markdown, and lets raw HTML through.
+func convertAsGitHub(source []byte, page *bytes.Buffer) error {
+	document := parser.New(parser.WithExtensions(extension.NewGFMParser())).Parse(source)
+	return goldhtml.New(goldhtml.WithExtensions(extension.NewGFMHTMLRenderer()), goldhtml.WithUnsafe()).Render(page, source, document)
 }

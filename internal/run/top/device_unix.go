@@ -5,7 +5,7 @@ package top
 import (
 	"os"
 
-	"github.com/gdamore/tcell/v2"
+	"github.com/gdamore/tcell/v3"
 )
 
 // device opens the terminal behind file. Standard input is reached through

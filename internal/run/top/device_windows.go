@@ -3,7 +3,7 @@ package top
 import (
 	"os"
 
-	"github.com/gdamore/tcell/v2"
+	"github.com/gdamore/tcell/v3"
 )
 
 // device opens the console.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/gdamore/tcell/v2"
+	"github.com/gdamore/tcell/v3"
 
 	"github.com/ktriage/ktriage/internal/report/view/board"
 )
@@ -15,7 +15,7 @@ var (
 		tcell.KeyUp: board.Up, tcell.KeyDown: board.Down, tcell.KeyLeft: board.Left, tcell.KeyRight: board.Right,
 		tcell.KeyEnter: board.Enter, tcell.KeyEscape: board.Back, tcell.KeyBackspace: board.Back,
 	}
-	viewRunes = map[rune]board.Key{'k': board.Up, 'j': board.Down, 'h': board.Left, 'l': board.Right, '?': board.Help}
+	viewRunes = map[string]board.Key{"k": board.Up, "j": board.Down, "h": board.Left, "l": board.Right, "?": board.Help}
 )
 
 // handle acts on an event of the terminal, and reports whether to quit.
@@ -29,21 +29,21 @@ func (w *watcher) handle(event tcell.Event) (quit bool) {
 		w.board.Press(&w.view, viewKeys[key.Key()])
 		return key.Key() == tcell.KeyCtrlC || key.Key() == tcell.KeyCtrlD
 	}
-	switch key.Rune() {
-	case 'q':
+	switch key.Str() {
+	case "q":
 		return true
-	case ' ':
+	case " ":
 		w.view.Paused = !w.view.Paused
 		w.loop.SetPaused(w.view.Paused)
-	case 'r':
+	case "r":
 		w.judge = w.Now()
 		w.loop.Wake()
-	case '+':
+	case "+":
 		w.pace(slower)
-	case '-':
+	case "-":
 		w.pace(faster)
 	default:
-		w.board.Press(&w.view, viewRunes[key.Rune()])
+		w.board.Press(&w.view, viewRunes[key.Str()])
 	}
 	return false
 }

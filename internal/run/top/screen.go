@@ -5,7 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gdamore/tcell/v2"
+	"github.com/gdamore/tcell/v3"
+	"github.com/gdamore/tcell/v3/color"
 
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -16,39 +17,28 @@ type fullScreen struct {
 	Events <-chan tcell.Event
 
 	screen tcell.Screen
-	closed chan struct{}
 }
 
 // openScreen takes over the terminal, whose type is name ($TERM). Close restores it.
 func openScreen(file *os.File, name string) (*fullScreen, error) {
-	info, err := tcell.LookupTerminfo(name)
-	if err != nil { // nodes often lack the entry of the terminal at the other end of SSH
-		if info, err = tcell.LookupTerminfo("xterm"); err != nil {
-			return nil, err
-		}
-	}
 	tty, err := device(file)
 	if err != nil {
 		return nil, err
 	}
 	tcell.SetEncodingFallback(tcell.EncodingFallbackASCII)
-	screen, err := tcell.NewTerminfoScreenFromTtyTerminfo(tty, info)
+	// Negotiation would delay the first frame on a terminal that does not answer.
+	screen, err := tcell.NewTerminfoScreenFromTty(tty, tcell.OptTerm(name), tcell.OptNegotiation(false))
 	if err != nil {
 		return nil, err
 	}
 	if err := screen.Init(); err != nil {
 		return nil, err
 	}
-	events, closed := make(chan tcell.Event), make(chan struct{})
-	go screen.ChannelEvents(events, closed)
-	return &fullScreen{events, screen, closed}, nil
+	return &fullScreen{screen.EventQ(), screen}, nil
 }
 
 // Close restores the terminal.
-func (s *fullScreen) Close() {
-	close(s.closed)
-	s.screen.Fini()
-}
+func (s *fullScreen) Close() { s.screen.Fini() }
 
 // Show draws the lines, cut at the edges. Only changed cells are sent.
 func (s *fullScreen) Show(lines []string) {
@@ -73,7 +63,7 @@ func apply(style tcell.Style, params string) tcell.Style {
 		case n == 2:
 			style = style.Dim(true)
 		case n >= 30 && n <= 37:
-			style = style.Foreground(tcell.PaletteColor(n - 30))
+			style = style.Foreground(color.PaletteColor(n - 30))
 		default:
 			style = tcell.StyleDefault
 		}

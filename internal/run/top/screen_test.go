@@ -3,11 +3,16 @@ package top
 import (
 	"testing"
 
-	"github.com/gdamore/tcell/v2"
+	"github.com/gdamore/tcell/v3"
+	"github.com/gdamore/tcell/v3/color"
+	"github.com/gdamore/tcell/v3/vt"
 )
 
 func TestShow(t *testing.T) {
-	sim := tcell.NewSimulationScreen("UTF-8")
+	sim, err := tcell.NewTerminfoScreenFromTty(vt.NewMockTerm())
+	if err != nil {
+		t.Fatal(err)
+	}
 	if err := sim.Init(); err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +26,7 @@ func TestShow(t *testing.T) {
 		style  tcell.Style
 	}{
 		{2, "界", tcell.StyleDefault},
-		{4, "x", tcell.StyleDefault.Bold(true).Foreground(tcell.ColorMaroon)},
+		{4, "x", tcell.StyleDefault.Bold(true).Foreground(color.Maroon)},
 		{5, "y", tcell.StyleDefault},
 		{6, " ", tcell.StyleDefault},
 	} {

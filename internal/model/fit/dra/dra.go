@@ -120,6 +120,8 @@ var (
 	// ErrInvalidPool is why a node on which the devices were not found may have them
 	// after all. The scheduler goes on to the next node. The words are the scheduler's.
 	ErrInvalidPool = errors.New("invalid resource pools were encountered")
+	// ErrSharedCapacity means that the result is unknown: the simulation lacks the feature DRASharedConsumableCapacity.
+	ErrSharedCapacity = errors.New("ktriage does not simulate devices that take a counter's value from a claim")
 )
 
 // A NotUnderstoodError is that of a selector that the API server took and ktriage

@@ -97,7 +97,7 @@ func (m maker) device(name string, sets []resourcev1.CounterSet) resourcev1.Devi
 	}
 	for _, s := range sets {
 		if m.chance(60) {
-			d.ConsumesCounters = append(d.ConsumesCounters, resourcev1.DeviceCounterConsumption{CounterSet: s.Name, Counters: map[string]resourcev1.Counter{"slots": {Value: *resource.NewQuantity(1+m.Int64N(3), resource.DecimalSI)}}})
+			d.ConsumesCounters = append(d.ConsumesCounters, resourcev1.DeviceCounterConsumption{CounterSet: s.Name, Counters: map[string]resourcev1.CounterRequirement{"slots": {Value: resource.NewQuantity(1+m.Int64N(3), resource.DecimalSI)}}})
 		}
 	}
 	if len(d.ConsumesCounters) > 0 && m.chance(3) {
@@ -275,6 +275,19 @@ func TestSelectorThatIsNotUnderstood(t *testing.T) {
 	_, err := New(w.Slices, w.Classes, nil).Allocate(w.Node, w.Wanted, func() bool { return true })
 	if no := (*NotUnderstoodError)(nil); !errors.As(err, &no) || !strings.Contains(err.Error(), "isIP") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestCounterFromAClaimIsUnknown(t *testing.T) {
+	w := newWorld(1)
+	fromClaim := map[string]resourcev1.CounterRequirement{"memory": {ValueFrom: &resourcev1.CounterValueFrom{CapacityName: "memory"}}}
+	device := resourcev1.Device{Name: "x", ConsumesCounters: []resourcev1.DeviceCounterConsumption{{CounterSet: "card", Counters: fromClaim}}}
+	slice := &resourcev1.ResourceSlice{Spec: resourcev1.ResourceSliceSpec{
+		Driver: "gpu.example", AllNodes: new(true), Pool: resourcev1.ResourcePool{ResourceSliceCount: 1}, Devices: []resourcev1.Device{device},
+	}}
+	_, err := New([]*resourcev1.ResourceSlice{slice}, w.Classes, nil).Allocate(w.Node, w.Wanted, func() bool { return true })
+	if !errors.Is(err, ErrSharedCapacity) {
+		t.Errorf("got %v, want %v", err, ErrSharedCapacity)
 	}
 }
 

@@ -103,6 +103,9 @@ func (v *Inventory) poolsFor(n *v1.Node) ([]*pool, error) {
 				continue
 			}
 		}
+		if slices.ContainsFunc(slices.Concat(of, others), sharesCapacity) {
+			return nil, ErrSharedCapacity
+		}
 		out = append(out, v.pool(id, of, others))
 	}
 	slices.SortFunc(out, func(a, b *pool) int {
@@ -115,6 +118,20 @@ func (v *Inventory) poolsFor(n *v1.Node) ([]*pool, error) {
 		return cmp.Or(cmp.Compare(a.driver, b.driver), cmp.Compare(a.pool, b.pool))
 	})
 	return out, nil
+}
+
+// sharesCapacity reports whether a device of the slice consumes a counter by an amount that is not fixed.
+func sharesCapacity(s *resourcev1.ResourceSlice) bool {
+	for _, d := range s.Spec.Devices {
+		for _, consumed := range d.ConsumesCounters {
+			for _, c := range consumed.Counters {
+				if c.Value == nil {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // pool makes one of the slices that the node reaches. The others tell of counters too,
@@ -185,9 +202,9 @@ func (p *pool) consume(d *device, take bool) {
 	for _, c := range d.ConsumesCounters {
 		for name, x := range c.Counters {
 			if q := p.left[counter{c.CounterSet, name}]; take {
-				q.Sub(x.Value)
+				q.Sub(*x.Value)
 			} else {
-				q.Add(x.Value)
+				q.Add(*x.Value)
 			}
 		}
 	}

@@ -17,7 +17,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/v2/parser"
+	goldhtml "github.com/yuin/goldmark/v2/renderer/html"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
@@ -181,7 +182,8 @@ func pages(r *report.Report) (found, others []doc, err error) {
 		}
 		_, body, _ := strings.Cut(strings.TrimSpace(c.Doc), "\n") // the heading is the page's own
 		var b bytes.Buffer
-		if err := goldmark.Convert([]byte(body), &b); err != nil {
+		source := []byte(body)
+		if err := goldhtml.New().Render(&b, source, parser.New().Parse(source)); err != nil {
 			return nil, nil, fmt.Errorf("page of %s: %w", c.ID, err)
 		}
 		// What a rule's page says is in the program, or in the configuration; nothing

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
+	"github.com/cenkalti/backoff/v7"
 )
 
 // A Webhook is where a payload is sent.
@@ -102,7 +102,7 @@ func (h Webhook) try(ctx context.Context, client *http.Client, body []byte, key 
 		return backoff.Permanent(refusal)
 	}
 	if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds > 0 {
-		return fmt.Errorf("%w (%w)", refusal, backoff.RetryAfter(min(seconds, int(longest.Seconds()))))
+		return backoff.RetryAfter(time.Duration(min(seconds, int(longest.Seconds())))*time.Second, refusal)
 	}
 	return refusal
 }
