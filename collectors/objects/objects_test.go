@@ -101,7 +101,7 @@ func TestBrokenListsAreErrors(t *testing.T) {
 		{"no items and no kind", JSON, `{"metadata":{"resourceVersion":"7"}}`, "the list has no items field"},
 		{"items that are none", JSON, `{"kind":"PodList","items":{}}`, "read items: want an array"},
 		{"broken off", JSON, `{"kind":"PodList","items":[{"metadata":{"name":"a"}},{"meta`, "read item 1: unexpected EOF"},
-		{"broken off after items", JSON, `{"kind":"PodList","items":[]`, "read list: unexpected EOF"},
+		{"broken off after items", JSON, `{"kind":"PodList","items":[]`, "read list: unexpected end of JSON input"},
 		{"an item of another shape", JSON, `{"kind":"PodList","items":[{"metadata":[]}]}`, "read item 0: json: cannot unmarshal"},
 		{"protobuf that is none", Protobuf, "hello", "not protobuf of the Kubernetes API"},
 		{"protobuf broken off", Protobuf, whole[:len(whole)-7], "read "},

@@ -57,6 +57,10 @@ func decode(file string, b []byte) (*Config, error) {
 	case errors.Is(err, io.EOF):
 		return &Config{File: file}, nil
 	case err != nil:
+		if syntax, ok := errors.AsType[*yaml.LoadError](err); ok && syntax.Mark.Line > 0 {
+			line := min(syntax.Mark.Line, bytes.Count(bytes.TrimRight(b, "\n"), []byte("\n"))+1) // the end of the file counts as a further line
+			err = fmt.Errorf("line %d: %s", line, syntax.Message)
+		}
 		return nil, Errors{{File: file, Text: strings.TrimPrefix(err.Error(), "yaml: ")}}
 	}
 	p := &parser{file: file}

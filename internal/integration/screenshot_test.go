@@ -43,10 +43,12 @@ func screenshot(t *testing.T, page string) []byte {
 	defer stop()
 	ctx, closeTab := chromedp.NewContext(ctx)
 	defer closeTab()
-	var picture []byte
 	const width, minHeight, lossless = 840, 300, 100
-	if err := chromedp.Run(ctx, chromedp.EmulateViewport(width, minHeight), chromedp.Navigate(server.URL),
-		chromedp.FullScreenshot(&picture, lossless)); err != nil {
+	if err := chromedp.Do(ctx, chromedp.EmulateViewport(width, minHeight), chromedp.Navigate(server.URL)); err != nil {
+		t.Fatal(err)
+	}
+	picture, err := chromedp.Run(ctx, chromedp.FullScreenshot(lossless))
+	if err != nil {
 		t.Fatal(err)
 	}
 	return picture

@@ -79,7 +79,8 @@ func ratio(a, b ref.Val) ref.Val {
 }
 
 func quantile(h, q ref.Val) ref.Val {
-	hist, ok := h.Value().(metrics.Histogram)
+	native, _ := h.ConvertToNative(reflect.TypeFor[metrics.Histogram]()) // Value may return a pointer
+	hist, ok := native.(metrics.Histogram)
 	share, okQ := q.(types.Double)
 	switch {
 	case !ok || !okQ:

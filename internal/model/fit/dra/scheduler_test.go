@@ -39,7 +39,7 @@ var cache = cel.NewCache(100, cel.Features{EnableConsumableCapacity: true})
 
 // scheduler asks the allocator that the scheduler has.
 func (w *world) scheduler() (bool, error) {
-	state := structured.AllocatedState{AllocatedDevices: sets.New[structured.DeviceID](), AllocatedSharedDeviceIDs: sets.New[structured.SharedDeviceID](), AggregatedCapacity: structured.NewConsumedCapacityCollection()}
+	state := structured.AllocatedState{AllocatedDevices: sets.New[structured.DeviceID](), AllocatedSharedDeviceIDs: sets.New[structured.DeviceID](), AggregatedCapacity: structured.NewConsumedCapacityCollection()}
 	for _, c := range w.Claims {
 		x := c.Status.Allocation.Devices.Results[0]
 		id := structured.MakeDeviceID(x.Driver, x.Pool, x.Device)
@@ -48,7 +48,7 @@ func (w *world) scheduler() (bool, error) {
 		case x.ShareID == nil:
 			state.AllocatedDevices.Insert(id)
 		default:
-			state.AllocatedSharedDeviceIDs.Insert(structured.MakeSharedDeviceID(id, x.ShareID))
+			state.AllocatedSharedDeviceIDs.Insert(id)
 			if x.ConsumedCapacity != nil {
 				state.AggregatedCapacity.Insert(structured.NewDeviceConsumedCapacity(id, x.ConsumedCapacity))
 			}

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
@@ -69,6 +70,29 @@ func browser(t *testing.T) context.Context {
 	return ctx
 }
 
+func listen(t *testing.T, tab context.Context, onEvent func(any)) {
+	t.Helper()
+	if err := chromedp.Listen(tab, onEvent); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func call[P, R any](t *testing.T, tab context.Context, command cdp.Command[P, R], params P) {
+	t.Helper()
+	if _, err := chromedp.Call(tab, command, params); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func perform[T any](t *testing.T, tab context.Context, action chromedp.Action[T]) T {
+	t.Helper()
+	result, err := chromedp.Run(tab, action)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
 // A visit is what a browser did with a page.
 type visit struct {
 	mu       sync.Mutex
@@ -90,7 +114,7 @@ func look(t *testing.T, ctx context.Context, body []byte, name string, width int
 	tab, end := chromedp.NewContext(ctx)
 	defer end()
 	v := &visit{}
-	chromedp.ListenTarget(tab, func(ev any) {
+	listen(t, tab, func(ev any) {
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		switch ev := ev.(type) {
@@ -102,19 +126,16 @@ func look(t *testing.T, ctx context.Context, body []byte, name string, width int
 			v.acted++
 		}
 	})
-	var picture []byte
-	var wide, screen int
-	if err := chromedp.Run(tab, network.Enable(), log.Enable(), cdppage.Enable(),
-		emulation.SetDeviceMetricsOverride(width, 800, 1, width < 600),
-		emulation.SetEmulatedMedia().WithMedia(media).WithFeatures(features),
-		chromedp.Navigate(srv.URL+"/"),
-		chromedp.Evaluate(`document.documentElement.scrollWidth`, &wide),
-		chromedp.Evaluate(`document.documentElement.clientWidth`, &screen),
-		chromedp.Evaluate(`document.body.innerText`, &v.words),
-		chromedp.FullScreenshot(&picture, 100),
-	); err != nil {
-		t.Fatal(err)
-	}
+	call(t, tab, network.Enable, network.EnableParams{})
+	call(t, tab, log.Enable, cdp.Empty{})
+	call(t, tab, cdppage.Enable, cdppage.EnableParams{})
+	call(t, tab, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: width, Height: 800, DeviceScaleFactor: 1, Mobile: width < 600})
+	call(t, tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: media, Features: features})
+	perform(t, tab, chromedp.Navigate(srv.URL+"/"))
+	wide := perform(t, tab, chromedp.Evaluate[int](`document.documentElement.scrollWidth`))
+	screen := perform(t, tab, chromedp.Evaluate[int](`document.documentElement.clientWidth`))
+	v.words = perform(t, tab, chromedp.Evaluate[string](`document.body.innerText`))
+	picture := perform(t, tab, chromedp.FullScreenshot(100))
 	v.overflow = wide > screen
 	if *shots != "" {
 		if err := os.WriteFile(filepath.Join(*shots, name+".png"), picture, 0o644); err != nil {
@@ -196,7 +217,7 @@ func TestThePolicyHolds(t *testing.T) {
 	defer end()
 	var mu sync.Mutex
 	var said []string
-	chromedp.ListenTarget(tab, func(ev any) {
+	listen(t, tab, func(ev any) {
 		if ev, ok := ev.(*log.EventEntryAdded); ok {
 			mu.Lock()
 			defer mu.Unlock()
@@ -212,10 +233,9 @@ func TestThePolicyHolds(t *testing.T) {
 		_, _ = w.Write(bytes.Replace(b.Bytes(), []byte("</main>"), []byte(`<img src="/picture.png"><script>document.title = "acted"</script></main>`), 1))
 	}))
 	defer srv.Close()
-	var title string
-	if err := chromedp.Run(tab, log.Enable(), chromedp.Navigate(srv.URL+"/"), chromedp.Title(&title)); err != nil {
-		t.Fatal(err)
-	}
+	call(t, tab, log.Enable, cdp.Empty{})
+	perform(t, tab, chromedp.Navigate(srv.URL+"/"))
+	title := perform(t, tab, chromedp.Title())
 	close(asked)
 	for path := range asked {
 		if path != "/favicon.ico" {
