@@ -76,7 +76,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
 	own, refusals := p.stepsOfCheck(p.subject)
 	own = p.withIntentDecided(p.cover(own))
-	r := newRanking(p.withWebhookRelief(own), refusals.Rejected)
+	r := newRanking(p.withRelief(own), refusals.Rejected)
 	p.proposeSurvivor(r)
 	p.proposeConfigEdit(r)
 	p.proposeObjectRevert(r)

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 )
@@ -81,10 +82,10 @@ func onlyWarn(binding *edit.Object) checks.Remedy {
 	}
 }
 
-// withWebhookRelief adds the steps for a webhook whose backend is on a NotReady node, if no command repairs that node.
-// The machine may be gone, and the webhook can block the replacement of its own pod.
-func (p planner) withWebhookRelief(steps []advice.Step) []advice.Step {
-	if p.subject.Finding.Observation.Kind != condition.NodeNotReady || advice.StartsWithCommand(steps) {
+// withRelief adds the steps that let requests pass a webhook which the problem has left without a backend, if no command
+// repairs the cause. For example, its node may be gone for good, and the webhook can block the replacement of its own pod.
+func (p planner) withRelief(steps []advice.Step) []advice.Step {
+	if advice.StartsWithCommand(steps) || p.subject.Finding.Target.Component == collectors.Webhooks {
 		return steps
 	}
 	for _, s := range p.problem.Symptoms {
@@ -93,7 +94,7 @@ func (p planner) withWebhookRelief(steps []advice.Step) []advice.Step {
 			relief := slices.DeleteFunc(p.cover(p.stepsOf(s.Finding)), func(step advice.Step) bool { return !isRepair(step) || !step.CanBePasted() })
 			for i := range relief {
 				if !relief[i].Then {
-					relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the node will not be Ready again soon"})
+					relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the cause cannot be repaired soon"})
 				}
 			}
 			return append(steps, relief...)

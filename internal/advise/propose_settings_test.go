@@ -107,7 +107,7 @@ func TestOneMistakeIsRevertedWhereverItFails(t *testing.T) {
 	}
 }
 
-func TestAWebhookOnADeadNodeKeepsItsRepair(t *testing.T) {
+func TestAWebhookKeepsItsRepairIfTheCauseHasNone(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	snapshot := collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot
 	node := checks.Finding{Check: "node", Status: checks.Critical}
@@ -117,7 +117,7 @@ func TestAWebhookOnADeadNodeKeepsItsRepair(t *testing.T) {
 	webhook := checks.Finding(*v.Observes(condition.WebhookBackendMissing).OnlyRemedy(checks.Remedy{Title: "bypass it", Action: bypass, Risk: checks.Disruptive}))
 	run := Run{Snapshot: snapshot, Findings: []checks.Finding{node, webhook}, Checks: []*checks.Check{{ID: "node"}, {ID: "webhook"}}}
 	p := newPlanner(run, diagnose.Problem{Root: node, Symptoms: []diagnose.Symptom{{Finding: webhook}}})
-	if got := p.withWebhookRelief(nil); len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
+	if got := p.withRelief(nil); len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
 		t.Errorf("got %+v, want the bypass on a condition", got)
 	}
 }
