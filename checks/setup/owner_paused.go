@@ -66,7 +66,10 @@ func ownerPaused(p *checks.Pass) {
 			tool = ownership.ArgoCD
 		}
 		target := collectors.Target{Component: collectors.Cluster, Name: path.Join("pause", strings.ToLower(o.Kind), o.Namespace, o.Name)}
-		p.Warn(target, "is still paused for an emergency edit of ktriage fix, so %s does not sync it", tool).
+		v := p.Warn(target, "is still paused for an emergency edit of ktriage fix, so %s does not sync it", tool).
 			SaidOf(condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}).OnlyRemedy(steps...)
+		if pause.IsSyncing {
+			v.Saw(ownerchain.OwnPauses, ownerchain.SyncingField, o.Name, "", "")
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/defaults"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // restoreTogether gives the differences of the default RBAC policy one repair, if there are several. That repair
@@ -43,7 +44,7 @@ func restoreTogether(differences []difference, history healthy.History) {
 			missing[d.ref.Kind]++
 		}
 	}
-	action := &edit.RBACDefaults{Names: names}
+	action := &edit.RBACDefaults{Names: names, Sample: ownedAmong(lost)}
 	title := fmt.Sprintf("restore the %d default roles and bindings that are missing or incomplete", len(lost))
 	if kind := lost[0].ref.Kind; missing[kind] == len(lost) {
 		title = fmt.Sprintf("create the %d missing default %ss again", len(lost), kind)
@@ -54,6 +55,23 @@ func restoreTogether(differences []difference, history healthy.History) {
 			d.headline = fmt.Sprintf("is one of %d default %ss that do not exist", count, d.ref.Kind)
 		}
 	}
+}
+
+// ownedAmong returns the change of the first role or binding that has an owner, or nil.
+func ownedAmong(lost []*difference) *edit.Object {
+	for _, d := range lost {
+		if d.object == nil {
+			continue
+		}
+		field := "rules"
+		if strings.HasSuffix(d.ref.Kind, "Binding") {
+			field = "subjects"
+		}
+		if owner := ownership.Of(d.object); owner.Tool != "" {
+			return edit.NewSample(strings.ToLower(d.ref.Kind), d.ref.Namespace, d.ref.Name, owner, field, "a list that includes the defaults")
+		}
+	}
+	return nil
 }
 
 func isOfController(d *difference) bool {

@@ -79,12 +79,13 @@ func aPIServiceCert(p *checks.Pass) {
 			if refused {
 				v.Observes(condition.WebhookCertInvalid).Mark("refused=" + e.Name)
 			}
+			bundle := bundleOf("apiservice", e.Name, e.Owner, "spec")
 			switch fault := shownFault(clock.Server(p), chain, caller); {
 			case refused && fault == bundleFault:
 				followInjector(p, v, e.CAManager)
-				blameBundles(v.OnlyRemedy(trustService(e.Service)), e.Service)
+				blameBundles(v.OnlyRemedy(trustService(e.Service, bundle)), e.Service)
 			case refused && fault != servingFault:
-				blameBundles(v.OnlyRemedy(renewService(e.Service, e.Certificate, fault)), e.Service)
+				blameBundles(v.OnlyRemedy(renewService(e.Service, bundle, e.Certificate, fault)), e.Service)
 			}
 		}
 	}

@@ -85,13 +85,13 @@ func backendMissing(p *checks.Pass) {
 			} else {
 				adviseOnBackend(p, v, bad, backends)
 			}
+			if !slices.ContainsFunc(bad, hook.holdsAll) {
+				v.Flag(ranking.Slight)
+			}
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")
-				h.marksMissing(v)
-			}
-			if !slices.ContainsFunc(bad, hook.holdsAll) {
-				v.Flag(ranking.Slight)
+				h.marks(v, h.impact().takes)
 			}
 		case last == "":
 			p.Nothing(t, "is called by URL at %s, whose backend is not visible", c[0].Host)
@@ -99,21 +99,6 @@ func backendMissing(p *checks.Pass) {
 			p.OK(t, "%s", last)
 		}
 	}
-}
-
-// holdsAll reports whether every request that a webhook's rules and namespaceSelector match needs its answer.
-func (h hook) holdsAll() bool { return h.Closed && !h.OptIn() }
-
-// marksMissing is marks for a webhook without a backend. One that fails open or is opt-in holds up no ordinary request, so it
-// does not concern the whole cluster, however many namespaces it selects.
-func (h hook) marksMissing(v *checks.Verdict) {
-	if h.holdsAll() || h.reach == nil || h.reach.Namespaces == 0 {
-		h.marks(v, h.impact().takes)
-		return
-	}
-	h.identify(v)
-	v.With(condition.Intercepts, h.impact().takes...)
-	reachesAtLeast(v, h.reach.Namespaces)
 }
 
 // adviseOnBackend adds the steps for webhooks whose backend may come back.

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
+	ranking "github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -93,6 +94,9 @@ func (h hook) identify(v *checks.Verdict) {
 	}
 }
 
+// holdsAll reports whether every request that a webhook's rules and namespaceSelector match needs its answer.
+func (h hook) holdsAll() bool { return h.Closed && !h.OptIn() }
+
 // cover records the namespaces whose requests go to the webhook. It concerns the whole cluster
 // if it selects every new namespace, half of the existing ones, or the objects of nodes.
 func (h hook) cover(v *checks.Verdict) {
@@ -103,6 +107,7 @@ func (h hook) cover(v *checks.Verdict) {
 	}
 	reachesAtLeast(v, r.Namespaces)
 	switch {
+	case checks.Finding(*v).Has(ranking.Slight) && r.Namespaces > 0: // it holds up no ordinary request in any of them
 	case h.Namespaces.Matches(labels.Set{}), r.Namespaces > 1 && 2*r.Namespaces >= h.all, r.Leases,
 		slices.ContainsFunc(h.Vital(), func(r string) bool { return slices.Contains(clusterScoped, r) }):
 		v.Flag(condition.ClusterWide)

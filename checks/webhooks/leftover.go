@@ -3,8 +3,6 @@ package webhooks
 import (
 	"slices"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/webhooks"
@@ -15,31 +13,16 @@ import (
 
 const uninstalledOnPurpose = "its software was uninstalled on purpose"
 
-// isGone reports whether a backend has neither a Service nor a workload.
-func isGone(p *checks.Pass, backend webhooks.Service) bool {
-	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
-	return slices.Contains(uninstalled, backend.ID())
-}
-
 // isUninstalled reports whether the backend of an object seems to be gone for good. A GitOps tool may install it again.
 func isUninstalled(p *checks.Pass, backend webhooks.Service, owner ownership.Owner) bool {
-	return isGone(p, backend) && !isGitOps(owner) && owner.Tool != ownership.OLM
-}
-
-func isGitOps(o ownership.Owner) bool { return o.Tool == ownership.ArgoCD || o.Tool == ownership.Flux }
-
-// isLeftInSource reports whether Argo CD or Flux applies a webhook without its backend. If the source still had the
-// backend, they would have created its Service, unless its namespace is gone or the webhook rejects that.
-func isLeftInSource(p *checks.Pass, h hook) bool {
-	canInstall := h.reach != nil && h.reach.HasServiceNamespace() && !h.Takes("", "services", admissionv1.Create)
-	return isGone(p, h.Service) && isGitOps(h.Owner) && h.Closed && canInstall
+	uninstalled, _ := checks.One(p, webhooks.Uninstalled) // without it, any backend may come back
+	isManaged := slices.Contains([]ownership.Tool{ownership.ArgoCD, ownership.Flux, ownership.OLM}, owner.Tool)
+	return !isManaged && slices.Contains(uninstalled, backend.ID())
 }
 
 // areLeftovers reports whether the backends of all the webhooks seem to be gone for good.
 func areLeftovers(p *checks.Pass, hooks []hook) bool {
-	return !slices.ContainsFunc(hooks, func(h hook) bool {
-		return !(isUninstalled(p, h.Service, h.Owner) || isLeftInSource(p, h)) || !plain(h.Name)
-	})
+	return !slices.ContainsFunc(hooks, func(h hook) bool { return !isUninstalled(p, h.Service, h.Owner) || !plain(h.Name) })
 }
 
 // isSameAddOn reports whether two Services count as one installation.
@@ -77,7 +60,7 @@ func removeLeftovers(p *checks.Pass, v *checks.Verdict, gone webhooks.Service, r
 // removeWebhooks removes some webhooks of a configuration.
 func removeWebhooks(c configuration, leftovers []hook) checks.Remedy {
 	first := leftovers[0]
-	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: ownerAfterUninstall(first.Owner), IsLeftover: !isGitOps(first.Owner)}
+	action := &edit.Object{Resource: first.Kind, Name: first.Config, Owner: ownerAfterUninstall(first.Owner), IsLeftover: true}
 	var names []string
 	for _, h := range leftovers {
 		names = append(names, h.Name)

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 // These stand for the steps of a finding where only the check is described.
@@ -71,11 +72,12 @@ func repairCert(hs []hook, fault certFault, refused bool) checks.Remedy {
 		return r
 	}
 	r := checks.Remedy{Risk: checks.Disruptive}
+	bundle := bundleOf(h.Kind, h.Config, h.Owner, "webhooks[name="+h.Name+"].clientConfig")
 	switch {
 	case fault == bundleFault && h.Service.Name != "":
-		return trustService(h.Service)
+		return trustService(h.Service, bundle)
 	case refused && fault != servingFault && h.Service.Name != "":
-		return renewService(h.Service, "", fault)
+		return renewService(h.Service, bundle, "", fault)
 	case fault == servingFault, fault == expiredFault:
 		r.Title = "renew the serving certificate of " + backend + ", and restart the server that presents it"
 	default:
@@ -103,11 +105,16 @@ func renewManaged(certificate, backend string, fault certFault) (_ checks.Remedy
 	return r, plain(namespace) && plain(name)
 }
 
-// trustService repairs every caBundle for a Service.
-func trustService(s webhooks.Service) checks.Remedy {
+// bundleOf returns the change of the caBundle below a field of one object.
+func bundleOf(resource, name string, owner ownership.Owner, field string) *edit.Object {
+	return edit.NewSample(resource, "", name, owner, field+".caBundle", "the CA of the serving certificate")
+}
+
+// trustService repairs every caBundle for a Service, of which bundle is one.
+func trustService(s webhooks.Service, bundle *edit.Object) checks.Remedy {
 	return checks.Remedy{
 		Title:  "make every caBundle for Service " + s.ID() + " match the certificate that it serves",
-		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name},
+		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name, Sample: bundle},
 		Unless: "that certificate was retired on purpose",
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
@@ -115,13 +122,13 @@ func trustService(s webhooks.Service) checks.Remedy {
 }
 
 // renewService repairs a Service whose certificate or CA has expired. certificate is that of cert-manager, or empty.
-func renewService(s webhooks.Service, certificate string, fault certFault) checks.Remedy {
+func renewService(s webhooks.Service, bundle *edit.Object, certificate string, fault certFault) checks.Remedy {
 	if r, isManaged := renewManaged(certificate, "Service "+s.ID(), fault); isManaged {
 		return r
 	}
 	return checks.Remedy{
 		Title:  "renew the certificate of Service " + s.ID() + ", and make every caBundle for it match",
-		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name, Renew: true},
+		Action: &edit.CABundle{Namespace: s.Namespace, Service: s.Name, Renew: true, Sample: bundle},
 		Unless: "that certificate has to come from a particular CA",
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Undo: effect.Journal, Restarts: "the pods behind that Service"},

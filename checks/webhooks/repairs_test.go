@@ -65,19 +65,6 @@ webhooks: [{name: guard.example.com, clientConfig: {service: {namespace: ` + nam
 	return fmt.Sprintf(text, namespace, deployment, configuration)
 }
 
-func TestAWebhookThatFluxAppliesWithoutItsBackendIsALeftover(t *testing.T) {
-	for resource, want := range map[string]bool{"pods": true, "services": false} {
-		input := addOnWithoutService("monitoring", "loki", `rules: [{apiGroups: [""], operations: [CREATE], resources: [`+resource+`]}]`)
-		input = strings.ReplaceAll(input, "metadata: {name: guard}\n",
-			"metadata: {name: guard, labels: {kustomize.toolkit.fluxcd.io/name: policy, kustomize.toolkit.fluxcd.io/namespace: flux-system}}\n")
-		findings := checktest.Findings(t, input, BackendMissing)
-		repair := strings.Join(firstRepair(findings[slices.IndexFunc(findings, func(f checks.Finding) bool { return f.Status.Bad() })]), "\n")
-		if got := strings.Contains(repair, "webhookconfiguration/guard --delete"); got != want {
-			t.Errorf("a webhook for %s gets the repair %q", resource, repair)
-		}
-	}
-}
-
 func TestOneRepairCoversEveryObjectOfAnAddOn(t *testing.T) {
 	const (
 		configMaps = `rules: [{apiGroups: [""], operations: [CREATE], resources: [configmaps]}]`

@@ -167,11 +167,12 @@ func converters(p *checks.Pass, backends map[string]webhooks.Backend, backendGap
 		if refused {
 			v.Observes(condition.WebhookCertInvalid).Mark("refused=" + c.Service.ID())
 		}
+		bundle := bundleOf("customresourcedefinition", c.CRDs[0], c.Owner, "spec.conversion.webhook.clientConfig")
 		switch fault := shownFault(clock.Server(p), chain, c.Caller); {
 		case refused && fault == bundleFault:
-			blameBundles(v.OnlyRemedy(trustService(c.Service)), c.Service)
+			blameBundles(v.OnlyRemedy(trustService(c.Service, bundle)), c.Service)
 		case refused && fault != servingFault:
-			blameBundles(v.OnlyRemedy(renewService(c.Service, c.Certificate, fault)), c.Service)
+			blameBundles(v.OnlyRemedy(renewService(c.Service, bundle, c.Certificate, fault)), c.Service)
 		}
 	}
 }

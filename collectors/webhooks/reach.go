@@ -21,9 +21,6 @@ type Range struct {
 	hasServiceNamespace bool // the namespace of its Service exists, and is not being deleted
 }
 
-// HasServiceNamespace reports whether the namespace of the webhook's Service exists, and is not being deleted.
-func (r Range) HasServiceNamespace() bool { return r.hasServiceNamespace }
-
 // Reaches is the Range of each webhook, in the order of Configured, and how
 // many namespaces there are.
 type Reaches struct {

@@ -78,14 +78,14 @@ func (p planner) isOutage() bool {
 	})
 }
 
-// removalInPlaceOf returns the deletion of a webhook configuration that a step only bypasses, if its Service does not exist.
-// The owner would have created a Service that its source still had, so a bypass would not correct that source.
+// removalInPlaceOf returns the deletion of a webhook configuration that a step only bypasses, if its Service is neither
+// in the cluster nor in the owner's source. A bypass would not correct that source.
 func (p planner) removalInPlaceOf(s advice.Step, options []advice.Step) (advice.Step, bool) {
 	e, chain := p.ownersOf(s)
 	backends, _ := webhooks.Backends.One(p.subject.Snapshot) // without them, no Service is known to be missing
 	services := p.subject.Finding.Values(condition.Service)
 	mayExist := func(id string) bool { backend, isKnown := backends[id]; return !isKnown || backend.Exists }
-	isBypass := chain.Fate.Outcome == ownerchain.Reverted && slices.ContainsFunc(e.Changes, bypassesWebhook)
+	isBypass := chain.LacksBackend && slices.ContainsFunc(e.Changes, bypassesWebhook)
 	if !isBypass || len(services) == 0 || slices.ContainsFunc(services, mayExist) {
 		return advice.Step{}, false
 	}

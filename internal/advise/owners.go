@@ -42,8 +42,13 @@ func editedObject(s advice.Step) *edit.Object {
 	if len(s.Line.Blanks) > 0 && s.Action == nil { // the name may be one of them
 		return nil
 	}
-	if e, ok := s.Action.(*edit.Object); ok {
-		return e
+	switch a := s.Action.(type) {
+	case *edit.Object:
+		return a
+	case *edit.CABundle:
+		return a.Sample
+	case *edit.RBACDefaults:
+		return a.Sample
 	}
 	for _, fix := range s.Line.Fixes { // a template has its values only here
 		if e, ok := fix.Action.(*edit.Object); ok {

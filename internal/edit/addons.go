@@ -20,6 +20,8 @@ type CABundle struct {
 	Namespace, Service string
 	// Renew also replaces a certificate that has expired.
 	Renew bool
+	// Sample is the change of one of those objects, whose owner is looked up. It is not part of the command.
+	Sample *Object
 }
 
 // Args returns the arguments of the command that makes the edit.

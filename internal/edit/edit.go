@@ -64,6 +64,8 @@ type Object struct {
 	IsOfRejectedPods bool
 	// IsNarrowest says that no other repair gives up less protection, even by hand. It is not part of the command.
 	IsNarrowest bool
+	// StandsForMore says that this is the Sample of an edit of several objects, all of which need protection from their owner.
+	StandsForMore bool
 	// Revert is set if the edit takes a change back.
 	Revert *Revert
 }

@@ -9,6 +9,8 @@ type RBACDefaults struct {
 	Names []string
 	// Except names those to leave as they are.
 	Except []string
+	// Sample is the change of one of those objects that has an owner, if any does. It is not part of the command.
+	Sample *Object
 }
 
 // Args returns the arguments of the command that makes the edit.

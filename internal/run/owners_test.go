@@ -109,6 +109,33 @@ func TestARepairNamesItsSourceLiveAndInAReplay(t *testing.T) {
 	}
 }
 
+func TestAWebhookLeavesItsSourceOnlyIfThatLacksItsBackend(t *testing.T) {
+	const (
+		guard   = `{"id": "_guard_admissionregistration.k8s.io_ValidatingWebhookConfiguration"}`
+		service = `, {"id": "db_op__Service"}`
+	)
+	for name, tc := range map[string]struct {
+		ready, entries string
+		isRemoved      bool
+	}{
+		"synced without the Service": {"True", guard, true},
+		"the Service is in Git":      {"True", guard + service, false},
+		"the sync fails":             {"False", guard, false},
+	} {
+		script := strings.NewReplacer(
+			fluxLabels+"}}]}", fluxLabels+`}, "webhooks": [{"clientConfig": {"service": {"namespace": "db", "name": "op"}}}]}]}`,
+			`"status": {"last`, `"status": {"conditions": [{"type": "Ready", "status": "`+tc.ready+`"}], "inventory": {"entries": [`+tc.entries+`]}, "last`,
+		).Replace(fluxWebhook())
+		rep, _ := recordOwners(t, script, true)
+		removes := func(step report.Remedy) bool {
+			return strings.Contains(step.Parts.Source, ": remove ValidatingWebhookConfiguration")
+		}
+		if steps := rep.Problems[0].Steps(); slices.ContainsFunc(steps, removes) != tc.isRemoved {
+			t.Errorf("%s: got %+v", name, steps)
+		}
+	}
+}
+
 func TestUnreadOwnersAreNamedAndGiveNoUnknown(t *testing.T) {
 	readable, old := recordOwners(t, fluxWebhook(), false)
 	denied, _ := recordOwners(t, fluxWebhook()+kustomizationFile+"gap: forbidden: no\n", true)

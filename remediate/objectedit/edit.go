@@ -14,6 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/model/ownership"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -133,6 +134,9 @@ func (c *Cluster) put(ctx context.Context, x *object, d txn.Direction, query str
 		now, err := c.get(ctx, x.Path)
 		if err != nil {
 			return nil, err
+		}
+		if d == txn.Back && x.onlyPauses() && ownerchain.IsPausedAgain(now) {
+			return nil, errPausedAgain
 		}
 		next, kept, err := x.next(now, d)
 		if err != nil {

@@ -16,3 +16,17 @@ func TestAPauseOfABrokenWorkloadWaitsForNoRollout(t *testing.T) {
 		t.Errorf("got the annotations %v", annotations)
 	}
 }
+
+func TestAnUndoKeepsThePauseOfSomebodyElse(t *testing.T) {
+	s := newServer(t)
+	const skip = "kustomize.toolkit.fluxcd.io/reconcile"
+	s.want(s.fix("deployment/web", "set metadata.labels["+skip+"]=disabled", `set metadata.labels[ktriage.dev/paused]="1"`), "")
+	managerOf := func(manager, label string) any {
+		return document{"manager": manager, "fieldsV1": document{"f:metadata": document{"f:labels": document{"f:" + label: document{}}}}}
+	}
+	s.change(web, "metadata.managedFields", []any{managerOf("ktriage", "ktriage.dev/paused"), managerOf("kubectl-label", skip)})
+	s.want(s.undo(), "paused it again")
+	if got := meta(s.objects[web]).GetLabels()[skip]; got != "disabled" {
+		t.Errorf("the label is %q", got)
+	}
+}

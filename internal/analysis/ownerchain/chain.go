@@ -31,6 +31,8 @@ type Chain struct {
 	PausedByOthers []string `json:"pausedByOthers,omitempty"`
 	// Syncing has the Applications whose running sync can revert the edit in spite of a pause, as the argocd command names them.
 	Syncing []string `json:"syncing,omitempty"`
+	// LacksBackend says that the edited object is a webhook configuration, and that its owner has synced it without its Services.
+	LacksBackend bool `json:"lacksBackend,omitempty"`
 	// Unread names the object at which the look-up stopped, with the reason.
 	Unread string `json:"unread,omitempty"`
 }
@@ -63,10 +65,13 @@ const (
 
 const mayRevert = "may revert this edit"
 
+// SyncWarning is the [Chain.Warning] for an Application whose sync a pause does not stop.
+const SyncWarning = string(ownership.ArgoCD) + " " + mayRevert + " in a sync that has already begun"
+
 // Warning returns the clause that says that the owner reverts the edit by itself, or may. It is empty if the edit lasts.
 func (c Chain) Warning() string {
 	if c.Fate.Outcome == AtRisk && len(c.Syncing) > 0 {
-		return string(ownership.ArgoCD) + " " + mayRevert + " in a sync that has already begun"
+		return SyncWarning
 	}
 	if len(c.Links) == 0 || !slices.Contains([]Outcome{Reverted, Likely, ""}, c.Fate.Outcome) {
 		return ""

@@ -51,6 +51,8 @@ func (t *tracer) helmRelease(link *Link, release *object) Fate {
 	switch {
 	case value(release.Object, "spec.suspend") == true:
 		return Fate{AtRisk, "is suspended, and can revert this edit once it is resumed"}
+	case hasCondition(release, "Released", "False") && !hasCondition(release, "Stalled", "True"):
+		return t.unlessSpared(Reverted, "when it retries its failed upgrade", nil)
 	case text(release.Object, "spec.driftDetection.mode") != "enabled", t.isMarked("helm.toolkit.fluxcd.io/driftDetection", "disabled"):
 		return t.unlessSpared(AtRisk, "at the next upgrade of the release", ignored)
 	}

@@ -32,6 +32,9 @@ var skippableKinds = []string{
 // PausesURL is the request that a run answers with [FindPauses], so that a capture has only the result.
 const PausesURL = "config:/owners/pauses"
 
+// SyncingField is the field of the evidence whose value names a paused Application that is still syncing.
+const SyncingField = "sync in progress"
+
 // Found is the result of a search for ktriage's pauses.
 type Found struct {
 	// Pauses has a parent before its child. A child that is resumed first syncs with its old spec, which may have the fault.
@@ -108,6 +111,7 @@ func FindPauses(read Reader, request string) (found Found) {
 		for _, o := range labelled {
 			if p, _ := pauseInForce(ownership.RefTo(kind, o.GetNamespace(), o.GetName()), o); len(p.Lift) > 0 {
 				o.SetKind(kind.Kind) // the items of a built-in list have none
+				p.IsSyncing = isSyncing(o)
 				found.Pauses, owners[p.Object] = append(found.Pauses, p), ownership.Of(o).Object
 			}
 		}

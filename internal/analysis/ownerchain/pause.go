@@ -43,6 +43,8 @@ type Pause struct {
 	Changes []edit.Change `json:"changes,omitempty"`
 	// SkipsToo says that the paused owner also has the skipLabel, so that its parent does not revert the pause.
 	SkipsToo bool `json:"skipsToo,omitempty"`
+	// IsSyncing says that a sync has begun in spite of a pause that is in force. Only [FindPauses] sets it.
+	IsSyncing bool `json:"isSyncing,omitempty"`
 	// Lift ends the rest of the pause, and removes ktriage's marks.
 	Lift []edit.Change `json:"lift"`
 }
@@ -166,19 +168,35 @@ func pauseInForce(ref ownership.Ref, o *object) (own Pause, others []string) {
 	return own, others
 }
 
-// hasSyncedSincePause reports whether an automated sync of an Application has begun after ktriage's last write. Somebody has
-// then resumed it. A removed field has no manager that would tell.
+// longestQueueing is how long Argo CD may take to begin a sync that was requested just before a pause (heuristic).
+const longestQueueing = time.Minute
+
+// hasSyncedSincePause reports whether an automated sync of an Application was requested after ktriage's last write. Somebody has
+// then resumed it. A removed field has no manager that would tell. The history leaves out the syncs that only self-heal.
 func hasSyncedSincePause(app *object) bool {
 	for _, e := range app.GetManagedFields() {
 		if e.Manager != ownManager || e.Time == nil {
 			continue
 		}
-		return slices.ContainsFunc(items(app.Object, "status.history"), func(sync any) bool {
-			began, _ := time.Parse(time.RFC3339, text(sync, "deployStartedAt"))
-			return value(sync, "initiatedBy.automated") == true && began.After(e.Time.Time)
-		})
+		isLater := func(sync any, timePath, automatedPath string) bool {
+			began, _ := time.Parse(time.RFC3339, text(sync, timePath))
+			return value(sync, automatedPath) == true && began.Sub(e.Time.Time) > longestQueueing
+		}
+		return isLater(value(app.Object, "status.operationState"), "startedAt", "operation.initiatedBy.automated") ||
+			slices.ContainsFunc(items(app.Object, "status.history"), func(sync any) bool { return isLater(sync, "deployStartedAt", "initiatedBy.automated") })
 	}
 	return false
+}
+
+// IsPausedAgain reports whether somebody has ended ktriage's pause of an object, and has then made one of their own.
+func IsPausedAgain(fields map[string]any) bool {
+	o := &object{Object: fields}
+	if _, isLabelled := o.GetLabels()[PauseLabel]; !isLabelled {
+		return false
+	}
+	_, others := pauseInForce(ownership.RefTo(o.GroupVersionKind().GroupKind(), o.GetNamespace(), o.GetName()), o)
+	isTurnedOffAgain := o.GetKind() == ownership.Application.Kind && value(fields, automatedPath) == nil && hasSyncedSincePause(o)
+	return isTurnedOffAgain || slices.Contains(others, suspendPath) || slices.Contains(others, skipPath)
 }
 
 func entriesOf(o *object, path string) []metav1.ManagedFieldsEntry {

@@ -98,6 +98,9 @@ func TestOnlyOwnPausesInForceAreFound(t *testing.T) {
 		{"other text in the annotation", applications, fmt.Sprintf(application, "prune=true,a: b=true,selfHeal=[]", "", "11:00"), "automated={prune: true} "},
 		{"automated again", applications, fmt.Sprintf(application, "prune=true", "syncPolicy: {automated: {}}", "11:00"), ""},
 		{"turned off again by a person", applications, fmt.Sprintf(application, "prune=true", "", "13:00"), ""},
+		{"a sync was queued before the pause", applications, fmt.Sprintf(application, "prune=true", "", "12:01"), "automated={prune: true} "},
+		{"turned off again after it has healed", applications, strings.Replace(fmt.Sprintf(application, "prune=true", "", "11:00"), "status: {",
+			"status: {operationState: {startedAt: '2026-03-01T13:00:00Z', operation: {initiatedBy: {automated: true}}}, ", 1), ""},
 	} {
 		found := FindPauses(cluster{c.list: c.object}.reader(t), PausesURL+"?groups=argoproj.io,kustomize.toolkit.fluxcd.io")
 		if got := commandsOf(found.Pauses, Pause.LiftingEdits); !strings.Contains(got, c.want) || (got == "") != (c.want == "") || len(found.Unread) > 0 {
@@ -109,6 +112,7 @@ func TestOnlyOwnPausesInForceAreFound(t *testing.T) {
 func TestAnEditLastsOnlyIfTheFactsShowIt(t *testing.T) {
 	const (
 		ofParent = "ownerReferences: [{apiVersion: db.example.com/v1, kind: Database, name: orders, controller: true}]"
+		failed   = "}, status: {conditions: [{type: Released, status: 'False'}"
 		managed  = `, managedFields: [{manager: %s, operation: %s, fieldsV1: {"f:metadata": {"f:ownerReferences": {}}, "f:spec": {"f:%s": {}}}}]`
 	)
 	of := func(owner, manager, operation, field string) cluster {
@@ -118,6 +122,8 @@ func TestAnEditLastsOnlyIfTheFactsShowIt(t *testing.T) {
 		cluster cluster
 		lasts   bool
 	}{
+		"a release retries an upgrade":     {helmRelease(failed + "]"), false},
+		"a release has given up":           {helmRelease(failed + ", {type: Stalled, status: 'True'}]"), true},
 		"an operator sets the field":       {of(ofParent, "db", "Apply", "replicas"), false},
 		"it applies other fields":          {of(ofParent, "db", "Apply", "paused"), true},
 		"it may replace the whole spec":    {of(ofParent, "db", "Update", "paused"), false},
@@ -256,5 +262,23 @@ func TestAFailedSearchForPausesDiffersFromAForbiddenOne(t *testing.T) {
 		if (len(found.Failed) > 0) != hasFailed || (len(found.Unread) > 0) == hasFailed {
 			t.Errorf("%s: got %+v", reason, found)
 		}
+	}
+}
+
+func TestAParentIsPausedWhoeverHasTurnedItsChildOn(t *testing.T) {
+	c := argo(ofApplication, selfHealing, inResources).withMetadata(applications, "labels: {argocd.argoproj.io/instance: root}, "+
+		`managedFields: [{manager: kubectl-patch, operation: Update, fieldsV1: {"f:spec": {"f:syncPolicy": {"f:automated": {"f:selfHeal": {}}}}}}]`)
+	c[applications] += ", {metadata: {name: root, namespace: argocd}, spec: {" + selfHealing +
+		"}, status: {resources: [{group: argoproj.io, kind: Application, namespace: argocd, name: shop}]}}"
+	if pauses := Trace(c.reader(t), editOf(setCPU)).Pauses; len(pauses) != 2 || pauses[0].Object.Name != "root" {
+		t.Errorf("got %+v", pauses)
+	}
+}
+
+func TestAnEditOfSeveralObjectsPausesTheirOwner(t *testing.T) {
+	e := editOf(setCPU)
+	e.StandsForMore = true
+	if pauses := Trace(flux(ofKustomization, "", inInventory).reader(t), e).Pauses; len(pauses) != 1 || pauses[0].Object.Name != "apps" {
+		t.Errorf("got %+v", pauses)
 	}
 }

@@ -76,14 +76,13 @@ func (t *tracer) notePauses(ref ownership.Ref, o *object) []Pause {
 	return []Pause{own}
 }
 
-// noteSync adds an Application whose sync is requested, runs or waits for a retry. That goes on without spec.syncPolicy.automated.
+// noteSync adds an Application whose sync has begun.
 func (t *tracer) noteSync(o *object) {
-	isSyncing := value(o.Object, "operation") != nil || text(o.Object, "status.operationState.phase") == "Running"
 	name := o.GetName()
 	if home := text(o.Object, "status.controllerNamespace"); home != "" && home != o.GetNamespace() {
 		name = o.GetNamespace() + "/" + name
 	}
-	if o.GetKind() == ownership.Application.Kind && isSyncing && !slices.Contains(t.chain.Syncing, name) {
+	if isSyncing(o) && !slices.Contains(t.chain.Syncing, name) {
 		t.chain.Syncing = append(t.chain.Syncing, name)
 	}
 }
@@ -93,7 +92,7 @@ func (t *tracer) noteSync(o *object) {
 // Source: shouldSkipApply in fluxcd/pkg, ssa/manager_apply.go. Only newer helm-controllers read their annotation from the live object.
 func (t *tracer) canBeSkipped() bool {
 	_, isRevertByID := edit.AsCommanded(t.edit).(*edit.TakeBack)
-	return t.live.Object != nil && slices.Contains(skippableKinds, t.ref.Kind) && !t.deletes() && !isRevertByID
+	return t.live.Object != nil && slices.Contains(skippableKinds, t.ref.Kind) && !t.deletes() && !isRevertByID && !t.edit.StandsForMore
 }
 
 // pausesFromTop returns the pause of an owner, after those of the parents that would revert it. Otherwise it says why there is none.
@@ -115,6 +114,10 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 			return pauses, ""
 		}
 		ofPause := tracer{read: t.read, edit: pauses[0].editWith(pauses[0].Changes[:1]), ref: ref, live: owner}
+		if ref.GroupKind() == ownership.Application { // whoever has last turned automated sync on, the parent's source may set it too
+			ofPause.live = owner.DeepCopy()
+			ofPause.live.SetManagedFields(nil)
+		}
 		link, fate, parent := ofPause.follow(above)
 		if parent != nil && manages(parent, ref) {
 			t.noteSync(parent)

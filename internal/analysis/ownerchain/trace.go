@@ -51,6 +51,7 @@ func Trace(read Reader, e *edit.Object) Chain {
 		link, fate, next := t.follow(owner)
 		if len(t.chain.Links) == 0 {
 			t.chain.Kind, t.chain.Fate = kind.Name, fate
+			t.chain.LacksBackend = fate.Outcome == Reverted && next != nil && t.isSyncedWithoutBackend(next)
 			t.protect(link.Object, next)
 		} else if fate.Outcome == Disowned {
 			break

@@ -140,7 +140,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
 	}
 	hasPassed := result.Verdict == proof.Fixed
-	result = withReverts(result, record)
+	result = withReverts(result, record, l.latest)
 	l.recordVerdict(record, result, states)
 	l.draw(func(s *layout.Screen) {
 		fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)

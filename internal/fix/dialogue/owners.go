@@ -2,8 +2,13 @@ package dialogue
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/model/ownership"
+	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/part"
@@ -11,14 +16,43 @@ import (
 )
 
 // withReverts lowers a result if an owner will or may revert one of the plan's edits by itself. The proof ends too early to see that.
-func withReverts(result proof.Result, record *sequence.Record) proof.Result {
-	reverted := slices.IndexFunc(record.Steps, func(s sequence.Step) bool { return s.State == sequence.Done && s.Remedy.Reverts != "" })
-	if reverted < 0 || result.Verdict != proof.Fixed {
-		return result
+func withReverts(result proof.Result, record *sequence.Record, latest *report.Report) proof.Result {
+	for _, step := range record.Steps {
+		warning := step.Remedy.Reverts
+		if warning == "" && isSyncingAnyway(step, latest) {
+			warning = ownerchain.SyncWarning
+		}
+		if result.Verdict == proof.Fixed && step.State == sequence.Done && warning != "" {
+			result.Verdict = proof.Improved
+			result.Evidence = append([]string{"the problem is gone for now, but " + warning}, result.Evidence...)
+		}
 	}
-	result.Verdict = proof.Improved
-	result.Evidence = append([]string{"the problem is gone for now, but " + record.Steps[reverted].Remedy.Reverts}, result.Evidence...)
 	return result
+}
+
+// isSyncingAnyway reports whether a step depends on the pause of an Application whose sync began between the diagnosis and that pause.
+func isSyncingAnyway(step sequence.Step, latest *report.Report) bool {
+	isOfStep := func(e checks.Evidence) bool {
+		namesApplication := func(lift string) bool { return strings.Contains(lift, ownership.Application.Group+"/"+e.Value+" ") }
+		return e.Field == ownerchain.SyncingField && slices.ContainsFunc(step.Remedy.Lift, namesApplication)
+	}
+	return latest != nil && slices.ContainsFunc(latest.Findings, func(f report.Finding) bool { return slices.ContainsFunc(f.Evidence, isOfStep) })
+}
+
+// plansUnderPausesOf returns the other plans whose edits last only as long as a pause that a plan has made.
+func plansUnderPausesOf(record *sequence.Record, all []*sequence.Record) []*sequence.Record {
+	var lifts []string
+	for _, step := range record.Steps {
+		if ownerchain.IsPause(step.Fix.Action) {
+			lifts = append(lifts, step.Remedy.Lift...)
+		}
+	}
+	isProtected := func(step sequence.Step) bool {
+		return step.State == sequence.Done && slices.ContainsFunc(step.Remedy.Lift, func(lift string) bool { return slices.Contains(lifts, lift) })
+	}
+	return slices.DeleteFunc(all, func(other *sequence.Record) bool {
+		return !other.Created.After(record.Created) || other.Cluster != record.Cluster || !slices.ContainsFunc(other.Steps, isProtected)
+	})
 }
 
 // addSources says what is left to change in the sources of the objects that a plan has edited, and which pauses to lift then.

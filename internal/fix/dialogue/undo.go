@@ -47,11 +47,15 @@ func (l *Loop) undo(ctx context.Context, record *sequence.Record, question strin
 	if err != nil {
 		return l.withUndoHint(record, fmt.Errorf("the undo is refused, and nothing was changed: %w", err))
 	}
+	records, _ := l.Store.Records() // a journal that cannot be read must not prevent the undo of another
 	l.drawWholePreviews(record, previews)
 	l.draw(func(s *layout.Screen) {
 		fixview.UndoPlan(s, l.stepsOf(record, previews), len(record.Steps))
 		s.Row("Undo", "This takes back the edits of plan "+record.ID+", the last one first.",
 			"The problem may return: "+record.Problem.Headline+".")
+		for _, other := range plansUnderPausesOf(record, records) {
+			s.Row("", "It also lifts the pause that protects plan "+other.ID+". That problem may return too: "+other.Problem.Headline+".")
+		}
 		l.addLastingSteps(s, record)
 		fixview.Tests(s, l.testObjects(previews), nil, "")
 	})
