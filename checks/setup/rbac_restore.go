@@ -57,8 +57,8 @@ func restoreTogether(differences []difference, history healthy.History) {
 	}
 }
 
-// ownedAmong returns the change of the first role or binding that has an owner, or nil.
-func ownedAmong(lost []*difference) *edit.Object {
+// ownedAmong returns the change of a role or binding that has an owner, or nil. Helm comes last, because it reverts nothing by itself.
+func ownedAmong(lost []*difference) (sample *edit.Object) {
 	for _, d := range lost {
 		if d.object == nil {
 			continue
@@ -67,11 +67,11 @@ func ownedAmong(lost []*difference) *edit.Object {
 		if strings.HasSuffix(d.ref.Kind, "Binding") {
 			field = "subjects"
 		}
-		if owner := ownership.Of(d.object); owner.Tool != "" {
-			return edit.NewSample(strings.ToLower(d.ref.Kind), d.ref.Namespace, d.ref.Name, owner, field, "a list that includes the defaults")
+		if owner := ownership.Of(d.object); owner.Tool != "" && (sample == nil || sample.Owner.Tool == ownership.Helm) {
+			sample = edit.NewSample(strings.ToLower(d.ref.Kind), d.ref.Namespace, d.ref.Name, owner, field, "a list that includes the defaults")
 		}
 	}
-	return nil
+	return sample
 }
 
 func isOfController(d *difference) bool {

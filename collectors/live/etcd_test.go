@@ -14,6 +14,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"go.etcd.io/etcd/api/v3/version"
+
 	"github.com/ktriage/ktriage/collectors"
 )
 
@@ -46,7 +48,7 @@ func TestEtcdAnswersAsItsOwnClientPrints(t *testing.T) {
 			t.Errorf("%s: got members %v", path, m)
 		}
 	}
-	if v := call("/maintenance/status"); v["version"] != "3.7.3" || v["dbSize"].(float64) <= 0 || v["leader"] == nil {
+	if v := call("/maintenance/status"); v["version"] != version.Version || v["dbSize"].(float64) <= 0 || v["leader"] == nil {
 		t.Errorf("got status %v", v)
 	}
 	if v := call("/maintenance/alarms"); v["alarms"] != nil {

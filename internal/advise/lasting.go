@@ -78,14 +78,18 @@ func (p planner) isOutage() bool {
 	})
 }
 
-// removalInPlaceOf returns the deletion of a webhook configuration that a step only bypasses, if its Service is neither
+// removalInPlaceOf returns the deletion of a webhook configuration that a step only bypasses, if its backend is neither
 // in the cluster nor in the owner's source. A bypass would not correct that source.
 func (p planner) removalInPlaceOf(s advice.Step, options []advice.Step) (advice.Step, bool) {
 	e, chain := p.ownersOf(s)
-	backends, _ := webhooks.Backends.One(p.subject.Snapshot) // without them, no Service is known to be missing
+	backends, _ := webhooks.Backends.One(p.subject.Snapshot)       // without them, no Service is known to be missing
+	uninstalled, _ := webhooks.Uninstalled.One(p.subject.Snapshot) // without it, any backend may come back
 	services := p.subject.Finding.Values(condition.Service)
-	mayExist := func(id string) bool { backend, isKnown := backends[id]; return !isKnown || backend.Exists }
-	isBypass := chain.LacksBackend && slices.ContainsFunc(e.Changes, bypassesWebhook)
+	mayExist := func(id string) bool {
+		backend, isKnown := backends[id]
+		return !isKnown || backend.Exists || (chain.Backend == ownerchain.Elsewhere && !slices.Contains(uninstalled, id))
+	}
+	isBypass := chain.Fate.Outcome == ownerchain.Reverted && chain.Backend != ownerchain.InSource && slices.ContainsFunc(e.Changes, bypassesWebhook)
 	if !isBypass || len(services) == 0 || slices.ContainsFunc(services, mayExist) {
 		return advice.Step{}, false
 	}

@@ -76,13 +76,14 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
 	own, refusals := p.stepsOfCheck(p.subject)
 	own = p.withIntentDecided(p.cover(own))
-	r := newRanking(p.withRelief(own), refusals.Rejected)
+	r := newRanking(own, refusals.Rejected)
 	p.proposeSurvivor(r)
 	p.proposeConfigEdit(r)
 	p.proposeObjectRevert(r)
 	p.proposeBlamedFlag(r)
 	result.Reverted = p.proposeLinkedChange(r)
 	p.proposeUsualValue(r)
+	p.proposeRelief(r)
 
 	// Reject what the diagnosis is not sure enough for.
 	p.rejectGuess(r)

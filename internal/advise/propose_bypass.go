@@ -82,23 +82,30 @@ func onlyWarn(binding *edit.Object) checks.Remedy {
 	}
 }
 
-// withRelief adds the steps that let requests pass a webhook which the problem has left without a backend, if no command
-// repairs the cause. For example, its node may be gone for good, and the webhook can block the replacement of its own pod.
-func (p planner) withRelief(steps []advice.Step) []advice.Step {
-	if advice.StartsWithCommand(steps) || p.subject.Finding.Target.Component == collectors.Webhooks {
-		return steps
+// proposeRelief lets requests pass a webhook that the problem has left without a backend, if no command repairs the cause.
+// For example, its node may be gone for good, and the webhook can block the replacement of its own pod.
+func (p planner) proposeRelief(r *ranking) {
+	if r.hasCommand() || p.subject.Finding.Target.Component == collectors.Webhooks {
+		return
+	}
+	isNoRelief := func(step advice.Step) bool {
+		_, deletes := deletedObject(step)
+		return deletes || !isRepair(step) || !step.CanBePasted()
 	}
 	for _, s := range p.problem.Symptoms {
-		if s.Of == 0 && s.Status.Bad() && s.Observation.Kind == condition.WebhookBackendMissing {
-			p.subject, p.problem.Siblings = p.run.situationOf(s.Finding), nil
-			relief := slices.DeleteFunc(p.cover(p.stepsOf(s.Finding)), func(step advice.Step) bool { return !isRepair(step) || !step.CanBePasted() })
-			for i := range relief {
-				if !relief[i].Then {
-					relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the cause cannot be repaired soon"})
-				}
+		if s.Of != 0 || s.Status != checks.Critical || s.Observation.Kind != condition.WebhookBackendMissing {
+			continue
+		}
+		p.subject, p.problem.Siblings = p.run.situationOf(s.Finding), nil
+		relief := slices.DeleteFunc(p.cover(p.stepsOf(s.Finding)), isNoRelief)
+		for i := range relief {
+			if !relief[i].Then {
+				relief[i].Needs = append(slices.Clip(relief[i].Needs), advice.Precondition{Clause: "the cause cannot be repaired soon"})
 			}
-			return append(steps, relief...)
+		}
+		if len(relief) > 0 {
+			r.propose(relief[0].Grounds, relief...)
+			return
 		}
 	}
-	return steps
 }

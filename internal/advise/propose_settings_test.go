@@ -113,11 +113,16 @@ func TestAWebhookKeepsItsRepairIfTheCauseHasNone(t *testing.T) {
 	node := checks.Finding{Check: "node", Status: checks.Critical}
 	node.Observation.Kind = condition.NodeNotReady
 	bypass := &edit.Object{Resource: "validatingwebhookconfiguration", Name: "guard", Changes: []edit.Change{{Op: edit.Set, Name: "webhooks[name=guard].failurePolicy", Value: "Ignore"}}}
+	deletion := &edit.Object{Resource: bypass.Resource, Name: bypass.Name, Changes: []edit.Change{{Op: edit.Delete}}}
 	v := &checks.Verdict{Check: "webhook", Status: checks.Critical}
-	webhook := checks.Finding(*v.Observes(condition.WebhookBackendMissing).OnlyRemedy(checks.Remedy{Title: "bypass it", Action: bypass, Risk: checks.Disruptive}))
+	webhook := checks.Finding(*v.Observes(condition.WebhookBackendMissing).OnlyRemedy(
+		checks.Remedy{Title: "bypass it", Action: bypass, Risk: checks.Disruptive}, checks.Remedy{Title: "delete it", Action: deletion, Risk: checks.Disruptive}))
 	run := Run{Snapshot: snapshot, Findings: []checks.Finding{node, webhook}, Checks: []*checks.Check{{ID: "node"}, {ID: "webhook"}}}
 	p := newPlanner(run, diagnose.Problem{Root: node, Symptoms: []diagnose.Symptom{{Finding: webhook}}})
-	if got := p.withRelief(nil); len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
+	r := newRanking(nil, nil)
+	p.proposeRelief(r)
+	p.proposeRelief(r) // there is a command now
+	if got := r.steps; len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
 		t.Errorf("got %+v, want the bypass on a condition", got)
 	}
 }

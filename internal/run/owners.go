@@ -60,6 +60,9 @@ func chainURL(e *edit.Object) string {
 	for _, c := range e.Changes {
 		fmt.Fprintln(digest, c.Op, c.Name)
 	}
+	if e.StandsForMore {
+		fmt.Fprintln(digest, "and more")
+	}
 	return fmt.Sprintf("config:/owners/%.6x", digest.Sum(nil))
 }
 

@@ -115,17 +115,27 @@ func TestAWebhookLeavesItsSourceOnlyIfThatLacksItsBackend(t *testing.T) {
 		service = `, {"id": "db_op__Service"}`
 	)
 	for name, tc := range map[string]struct {
-		ready, entries string
-		isRemoved      bool
+		ready, entries, workload string
+		isRemoved                bool
 	}{
-		"synced without the Service": {"True", guard, true},
-		"the Service is in Git":      {"True", guard + service, false},
-		"the sync fails":             {"False", guard, false},
+		"synced without the Service":   {"True", guard, "", true},
+		"another owner runs a backend": {"True", guard, "metadata: {name: op, namespace: db}\n", false},
+		"its owner has replaced it":    {"True", guard + `, {"id": "db_op_apps_Deployment"}`, "metadata: {name: op, namespace: db}\n", true},
+		"the Service is in Git":        {"True", guard + service, "", false},
+		"the sync fails":               {"False", guard, "", false},
 	} {
 		script := strings.NewReplacer(
 			fluxLabels+"}}]}", fluxLabels+`}, "webhooks": [{"clientConfig": {"service": {"namespace": "db", "name": "op"}}}]}]}`,
 			`"status": {"last`, `"status": {"conditions": [{"type": "Ready", "status": "`+tc.ready+`"}], "inventory": {"entries": [`+tc.entries+`]}, "last`,
-		).Replace(fluxWebhook())
+		).Replace(fluxWebhook()) + `-- get config:/cluster --
+{"server": "https://cluster.invalid"}
+-- list kube:/api/v1/namespaces --
+metadata: {name: db}
+-- list kube:/api/v1/namespaces/db/pods --
+-- list kube:/apis/apps/v1/namespaces/db/statefulsets --
+-- list kube:/apis/apps/v1/namespaces/db/daemonsets --
+-- list kube:/apis/apps/v1/namespaces/db/deployments --
+` + tc.workload
 		rep, _ := recordOwners(t, script, true)
 		removes := func(step report.Remedy) bool {
 			return strings.Contains(step.Parts.Source, ": remove ValidatingWebhookConfiguration")

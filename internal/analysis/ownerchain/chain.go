@@ -31,8 +31,8 @@ type Chain struct {
 	PausedByOthers []string `json:"pausedByOthers,omitempty"`
 	// Syncing has the Applications whose running sync can revert the edit in spite of a pause, as the argocd command names them.
 	Syncing []string `json:"syncing,omitempty"`
-	// LacksBackend says that the edited object is a webhook configuration, and that its owner has synced it without its Services.
-	LacksBackend bool `json:"lacksBackend,omitempty"`
+	// Backend is set only for a webhook configuration.
+	Backend Backend `json:"backend,omitempty"`
 	// Unread names the object at which the look-up stopped, with the reason.
 	Unread string `json:"unread,omitempty"`
 }

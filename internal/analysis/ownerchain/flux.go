@@ -75,9 +75,10 @@ func (t *tracer) fluxSource(o *object, refPath string) (repository, revision str
 
 func intervalOf(o *object) string { return cmp.Or(text(o.Object, "spec.interval"), "its interval") }
 
-// isMarked reports whether the edited object has a label or an annotation that protects the edit. A deletion removes it too.
+// isMarked reports whether the edited object has a label or an annotation that protects the edit. A deletion removes it too,
+// and it does not protect the other objects of the edit.
 func (t *tracer) isMarked(key, want string) bool {
-	return !t.deletes() && (strings.EqualFold(t.live.GetAnnotations()[key], want) || strings.EqualFold(t.live.GetLabels()[key], want))
+	return !t.deletes() && !t.edit.StandsForMore && (strings.EqualFold(t.live.GetAnnotations()[key], want) || strings.EqualFold(t.live.GetLabels()[key], want))
 }
 
 // isMissingFromInventory reports whether a Kustomization no longer applies the object, which it has not pruned.

@@ -100,6 +100,9 @@ func (p *Pause) add(change, lift edit.Change) {
 // automatedKeys are the fields of SyncPolicyAutomated in argoproj/argo-cd, pkg/apis/application/v1alpha1/types.go.
 var automatedKeys = []string{"allowEmpty", "enabled", "prune", "selfHeal"}
 
+// queuedMark in the savedAnnotation says that a sync was requested before the pause, and had not begun.
+const queuedMark = "queued=true"
+
 // savedAutomated returns the value of savedAnnotation for an Application.
 func savedAutomated(app *object) string {
 	var pairs []string
@@ -107,6 +110,9 @@ func savedAutomated(app *object) string {
 		if on, isSet := value(app.Object, automatedPath+"."+key).(bool); isSet {
 			pairs = append(pairs, key+"="+strconv.FormatBool(on))
 		}
+	}
+	if value(app.Object, "operation") != nil && text(app.Object, "status.operationState.phase") != "Running" {
+		pairs = append(pairs, queuedMark)
 	}
 	return strings.Join(pairs, ",")
 }
@@ -178,12 +184,18 @@ func hasSyncedSincePause(app *object) bool {
 		if e.Manager != ownManager || e.Time == nil {
 			continue
 		}
-		isLater := func(sync any, timePath, automatedPath string) bool {
+		starts := map[string]bool{}
+		add := func(sync any, timePath, automatedPath string) {
 			began, _ := time.Parse(time.RFC3339, text(sync, timePath))
-			return value(sync, automatedPath) == true && began.Sub(e.Time.Time) > longestQueueing
+			if value(sync, automatedPath) == true && began.Sub(e.Time.Time) > longestQueueing {
+				starts[text(sync, timePath)] = true
+			}
 		}
-		return isLater(value(app.Object, "status.operationState"), "startedAt", "operation.initiatedBy.automated") ||
-			slices.ContainsFunc(items(app.Object, "status.history"), func(sync any) bool { return isLater(sync, "deployStartedAt", "initiatedBy.automated") })
+		add(value(app.Object, "status.operationState"), "startedAt", "operation.initiatedBy.automated")
+		for _, sync := range items(app.Object, "status.history") {
+			add(sync, "deployStartedAt", "initiatedBy.automated")
+		}
+		return len(starts) > strings.Count(app.GetAnnotations()[savedAnnotation], queuedMark)
 	}
 	return false
 }

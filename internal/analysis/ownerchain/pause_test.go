@@ -99,6 +99,7 @@ func TestOnlyOwnPausesInForceAreFound(t *testing.T) {
 		{"automated again", applications, fmt.Sprintf(application, "prune=true", "syncPolicy: {automated: {}}", "11:00"), ""},
 		{"turned off again by a person", applications, fmt.Sprintf(application, "prune=true", "", "13:00"), ""},
 		{"a sync was queued before the pause", applications, fmt.Sprintf(application, "prune=true", "", "12:01"), "automated={prune: true} "},
+		{"a queued sync began late", applications, fmt.Sprintf(application, "prune=true,queued=true", "", "13:00"), "automated={prune: true} "},
 		{"turned off again after it has healed", applications, strings.Replace(fmt.Sprintf(application, "prune=true", "", "11:00"), "status: {",
 			"status: {operationState: {startedAt: '2026-03-01T13:00:00Z', operation: {initiatedBy: {automated: true}}}, ", 1), ""},
 	} {
@@ -278,7 +279,9 @@ func TestAParentIsPausedWhoeverHasTurnedItsChildOn(t *testing.T) {
 func TestAnEditOfSeveralObjectsPausesTheirOwner(t *testing.T) {
 	e := editOf(setCPU)
 	e.StandsForMore = true
-	if pauses := Trace(flux(ofKustomization, "", inInventory).reader(t), e).Pauses; len(pauses) != 1 || pauses[0].Object.Name != "apps" {
-		t.Errorf("got %+v", pauses)
+	for _, metadata := range []string{ofKustomization, ofKustomization + ", annotations: {kustomize.toolkit.fluxcd.io/reconcile: disabled}"} {
+		if pauses := Trace(flux(metadata, "", inInventory).reader(t), e).Pauses; len(pauses) != 1 || pauses[0].Object.Name != "apps" {
+			t.Errorf("%s: got %+v", metadata, pauses)
+		}
 	}
 }

@@ -13,16 +13,33 @@ func hasCondition(o *object, kind, status string) bool {
 	})
 }
 
-// isSyncedWithoutBackend reports whether an owner's latest sync has succeeded, and had the edited webhook configuration but none
-// of its Services. A failed sync shows nothing, because the webhook itself may have rejected its backend.
-func (t *tracer) isSyncedWithoutBackend(owner *object) bool {
-	managed, hooks := managedObjects(owner), items(t.live.Object, "webhooks")
-	hasManagedService := func(hook any) bool {
-		service := value(hook, "clientConfig.service")
-		return slices.Contains(managed, ownership.Ref{Kind: "Service", Namespace: text(service, "namespace"), Name: text(service, "name")})
+// A Backend says what the owner of a webhook configuration has to do with the Services of its webhooks.
+// It is empty if the owner's status gives no reason to think that any source still has them.
+type Backend string
+
+// The relations.
+const (
+	// InSource means that the owner lists such a Service, or that its sync fails. The webhook itself may reject its backend.
+	InSource Backend = "in source"
+	// Elsewhere means that the owner installs no workload in their namespaces, so another owner may have the backend.
+	Elsewhere Backend = "elsewhere"
+)
+
+func (t *tracer) backendUnder(owner *object) Backend {
+	managed := managedObjects(owner)
+	var relation Backend
+	for _, hook := range items(t.live.Object, "webhooks") {
+		at := value(hook, "clientConfig.service")
+		service := ownership.Ref{Kind: "Service", Namespace: text(at, "namespace"), Name: text(at, "name")}
+		isWorkloadThere := func(r ownership.Ref) bool { return r.Group == "apps" && r.Namespace == service.Namespace }
+		switch {
+		case slices.Contains(managed, service), hasCondition(owner, "Ready", "False"):
+			return InSource
+		case len(managed) > 0 && !slices.ContainsFunc(managed, isWorkloadThere):
+			relation = Elsewhere
+		}
 	}
-	hasSucceeded := hasCondition(owner, "Ready", "True") || text(owner.Object, "status.sync.status") == "Synced"
-	return hasSucceeded && len(hooks) > 0 && slices.Contains(managed, t.ref) && !slices.ContainsFunc(hooks, hasManagedService)
+	return relation
 }
 
 // isSyncing reports whether an Application's sync is requested, runs or waits for a retry. That goes on without spec.syncPolicy.automated.

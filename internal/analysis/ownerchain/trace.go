@@ -51,7 +51,9 @@ func Trace(read Reader, e *edit.Object) Chain {
 		link, fate, next := t.follow(owner)
 		if len(t.chain.Links) == 0 {
 			t.chain.Kind, t.chain.Fate = kind.Name, fate
-			t.chain.LacksBackend = fate.Outcome == Reverted && next != nil && t.isSyncedWithoutBackend(next)
+			if next != nil {
+				t.chain.Backend = t.backendUnder(next)
+			}
 			t.protect(link.Object, next)
 		} else if fate.Outcome == Disowned {
 			break
@@ -203,7 +205,7 @@ func (t *tracer) unlessSpared(outcome Outcome, when string, ignored []ignoreRule
 	if len(paths) == 0 {
 		return notFromSource
 	}
-	if !slices.ContainsFunc(paths, func(p changedPath) bool { return !p.isIgnored(t.live, ignored) }) {
+	if !t.edit.StandsForMore && !slices.ContainsFunc(paths, func(p changedPath) bool { return !p.isIgnored(t.live, ignored) }) {
 		return Fate{AtRisk, "ignores changes of this field, but can overwrite it when the source changes"}
 	}
 	return Fate{outcome, "reverts this edit " + when}

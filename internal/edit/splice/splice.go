@@ -256,12 +256,9 @@ func (c collection) entry(near int, key string, v any) string {
 	if c.Kind == yaml.MappingNode {
 		whole = map[string]any{key: v}
 	}
-	var b strings.Builder
-	e := yaml.NewEncoder(&b)
-	e.SetIndent(2)
-	e.CompactSeqIndent()
-	_ = e.Encode(whole) // Rewrite checks the result
-	return strings.ReplaceAll(strings.TrimSuffix(b.String(), "\n"), "\n", c.eol+c.indent(from))
+	// Rewrite checks the result.
+	b, _ := yaml.Dump(whole, yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithCompactSeqIndent(true), yaml.WithLineWidth(-1))
+	return strings.ReplaceAll(strings.TrimSuffix(string(b), "\n"), "\n", c.eol+c.indent(from))
 }
 
 func isScalar(v any) bool {

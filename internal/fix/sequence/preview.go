@@ -80,6 +80,9 @@ func (r *Runner) PreviewUndo(ctx context.Context, record *Record) ([]Preview, er
 		if preview.IsUnneeded && step.HasChanged {
 			preview = Preview{Step: i, Obstacle: errEditMissing}
 		}
+		if preview.Obstacle != nil && ownerchain.IsPause(step.Fix.Action) { // the undo would stop there, with the fault restored
+			return nil, preview.Obstacle
+		}
 		previews = append(previews, preview)
 	}
 	_, err := firstNeeded(previews)

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	draapi "k8s.io/dynamic-resource-allocation/api"
 	"k8s.io/dynamic-resource-allocation/cel"
 	"k8s.io/dynamic-resource-allocation/structured"
 	"k8s.io/klog/v2"
@@ -57,7 +58,15 @@ func (w *world) scheduler() (bool, error) {
 	ctx := klog.NewContext(context.Background(), logr.Discard())
 	features := structured.Features{AdminAccess: true, PrioritizedList: true, PartitionableDevices: true, DeviceTaints: true,
 		DeviceBindingAndStatus: true, ConsumableCapacity: true, FractionalCapacityRange: true}
-	a, err := structured.NewAllocator(ctx, features, state, lister(w.Classes), w.Slices, cache)
+	var converted []*draapi.ResourceSlice
+	for _, slice := range w.Slices {
+		out := new(draapi.ResourceSlice)
+		if err := draapi.Convert_v1_ResourceSlice_To_api_ResourceSlice(slice, out, nil); err != nil {
+			return false, err
+		}
+		converted = append(converted, out)
+	}
+	a, err := structured.NewAllocator(ctx, features, state, lister(w.Classes), converted, cache)
 	if err != nil {
 		return false, err
 	}
