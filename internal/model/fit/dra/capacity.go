@@ -53,6 +53,19 @@ func consumption(d *device, wanted *resourcev1.CapacityRequirements) (capacity, 
 	return out, allowed, nil
 }
 
+// offers reports whether a device has the wanted capacity in all. Admin access asks for no more.
+func offers(d *device, wanted *resourcev1.CapacityRequirements) bool {
+	if wanted == nil {
+		return true
+	}
+	for name, q := range wanted.Requests {
+		if c, ok := d.Capacity[name]; !ok || q.Cmp(c.Value) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // inRange is the smallest quantity of the range that is enough.
 func inRange(q resource.Quantity, r *resourcev1.CapacityRequestPolicyRange) (resource.Quantity, bool) {
 	if r.Min != nil {

@@ -162,7 +162,7 @@ func (v *Inventory) newSearch(n *v1.Node, claims []*resourcev1.ResourceClaim, go
 	if err != nil {
 		return nil, err
 	}
-	s := &search{Inventory: v, node: n, goOn: goOn, pools: pools, taken: map[deviceID][]int{}, sharing: map[deviceID][]capacity{}, matches: map[match]bool{}}
+	s := &search{Inventory: v, node: n, goOn: goOn, pools: pools, taken: map[deviceID][]int{}, administered: map[deviceID][]int{}, sharing: map[deviceID][]capacity{}, matches: map[match]bool{}}
 	for _, p := range pools {
 		s.devices = append(s.devices, p.devices...)
 	}

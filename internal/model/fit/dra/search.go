@@ -16,14 +16,15 @@ import (
 // ones in another order.
 type search struct {
 	*Inventory
-	node    *v1.Node
-	goOn    func() bool
-	pools   []*pool
-	devices []*device
-	claims  []*claim
-	taken   map[deviceID][]int      // by which of the claims
-	sharing map[deviceID][]capacity // of devices that several may have
-	matches map[match]bool
+	node         *v1.Node
+	goOn         func() bool
+	pools        []*pool
+	devices      []*device
+	claims       []*claim
+	taken        map[deviceID][]int      // by which of the claims
+	administered map[deviceID][]int      // the same for admin access
+	sharing      map[deviceID][]capacity // of devices that several may have
+	matches      map[match]bool
 
 	// overlooked, unless it is nil, makes the search ignore taints. It gets those that the last request for each device did not tolerate.
 	overlooked map[*device][]resourcev1.DeviceTaint
@@ -83,12 +84,12 @@ func (s *search) read(c *resourcev1.ResourceClaim) error {
 			}
 		}
 		out.requests = append(out.requests, alternatives)
-	}
-	for i := len(out.requests) - 1; i >= 0; i-- {
-		least := slices.MinFunc(out.requests[i], func(a, b *request) int { return int(a.Count - b.Count) }).Count
-		out.least[i] = out.least[i+1] + least
-		if least > resourcev1.AllocationResultsMaxSize || out.least[i] > resourcev1.AllocationResultsMaxSize {
+		least := slices.MinFunc(alternatives, func(a, b *request) int { return int(a.Count - b.Count) }).Count
+		if least > resourcev1.AllocationResultsMaxSize-out.least[0] {
 			return fmt.Errorf("claim %s requests more than the limit of %d devices", id, resourcev1.AllocationResultsMaxSize)
+		}
+		for j := range i + 1 {
+			out.least[j] += least
 		}
 	}
 	for i, x := range c.Spec.Devices.Constraints {
@@ -124,9 +125,9 @@ func (s *search) prepare(q *request) error {
 		// What the driver has not told of yet would belong to all.
 		switch {
 		case p.incomplete:
-			return fmt.Errorf("%s: asks for all devices, but resource pool %s is currently being updated", q.what, p.poolID)
+			return fmt.Errorf("%s: asks for all devices, but resource pool %s is currently being updated: %w", q.what, p.poolID, ErrInvalidPool)
 		case p.invalid:
-			return fmt.Errorf("%s: asks for all devices, but resource pool %s is currently invalid", q.what, p.poolID)
+			return fmt.Errorf("%s: asks for all devices, but resource pool %s is currently invalid: %w", q.what, p.poolID, ErrInvalidPool)
 		}
 		for _, d := range p.devices {
 			ok, err := s.suits(q, d)
@@ -223,10 +224,11 @@ func (d *device) shared() bool {
 // free tells whether nobody has the device. Who looks after devices may have any, but
 // not twice.
 func (s *search) free(c int, q *request, d *device) bool {
-	if q.admin {
-		return d.shared() || !slices.Contains(s.taken[d.id], c)
+	if !d.shared() && (slices.Contains(s.taken[d.id], c) || slices.Contains(s.administered[d.id], c)) {
+		return false
 	}
-	return !s.inUse[d.id] && len(s.taken[d.id]) == 0
+	_, hasShares := s.shares[d.id] // it may have allowed several allocations earlier
+	return q.admin || (!s.inUse[d.id] && len(s.taken[d.id]) == 0 && (d.shared() || !hasShares))
 }
 
 // take allocates a device that is free. It returns nil where that cannot be.
@@ -237,7 +239,7 @@ func (s *search) take(c int, q *request, d *device) (undo func(), err error) {
 		return nil, err
 	}
 	_, used := s.shares[d.id]
-	consumes := len(d.ConsumesCounters) > 0 && !(d.shared() && (used || len(s.sharing[d.id]) > 0)) // who shares a device does not count it again
+	consumes := !q.admin && len(d.ConsumesCounters) > 0 && !(d.shared() && (used || len(s.sharing[d.id]) > 0)) // who shares a device does not count it again
 	if consumes {
 		d.pool.consume(d, true)
 	}
@@ -269,6 +271,13 @@ func (s *search) take(c int, q *request, d *device) (undo func(), err error) {
 		back()
 		return nil, nil
 	}
+	if q.admin { // it consumes nothing, and keeps no other claim from the device
+		s.administered[d.id] = append(s.administered[d.id], c)
+		return func() {
+			s.administered[d.id] = s.administered[d.id][:len(s.administered[d.id])-1]
+			back()
+		}, nil
+	}
 	if d.shared() {
 		s.sharing[d.id] = append(s.sharing[d.id], consumed)
 		return func() {
@@ -286,6 +295,9 @@ func (s *search) take(c int, q *request, d *device) (undo func(), err error) {
 // capacityFor is what a request consumes of the device, and whether the device has as
 // much: in all, or left.
 func (s *search) capacityFor(q *request, d *device, left bool) (capacity, bool, error) {
+	if q.admin {
+		return nil, offers(d, q.Capacity), nil
+	}
 	consumed, ok, err := consumption(d, q.Capacity)
 	if err != nil {
 		return nil, false, fmt.Errorf("%s: checking capacity for device %s: %w", q.what, d.id, err)
