@@ -71,7 +71,7 @@ func StorageLeft(quotas []Quota, namespace string) string {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(q.Hard)) {
-			left, used := q.Hard[name].DeepCopy(), q.Used[name]
+			left, used := q.Hard[name], q.Used[name]
 			left.Sub(used)
 			size := strings.HasSuffix(string(name), string(corev1.ResourceRequestsStorage))
 			switch {

@@ -178,7 +178,6 @@ func (e *Evidence) sawTimes(v jsontree.Value) {
 // readEndpoints keeps the Endpoints of the Service kubernetes as the slice that
 // mirrors it.
 func (e *Evidence) readEndpoints(in *input, v jsontree.Value) (bool, error) {
-	//lint:ignore SA1019 old clusters have nothing else
 	var ep corev1.Endpoints
 	whole := jsontree.Decoder{Limit: maxObjectSize} // no fact reads this kind
 	if _, err := whole.Decode(v, &ep); err != nil {

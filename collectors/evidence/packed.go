@@ -58,6 +58,7 @@ func (s *packs) pack(o *object) (size int, ok bool) {
 	}
 	at.block, at.start, at.end = int32(len(s.blocks)), int32(len(s.open)), int32(len(s.open)+len(b))
 	if s.open = append(s.open, b...); len(s.open) >= blockSize {
+		//lint:ignore SA1019 its successor would be a further module, for data that only this process reads
 		block := append([]byte(nil), s2.Encode(nil, s.open)...) // without the spare capacity
 		s.blocks, s.open, size = append(s.blocks, block), s.open[:0], len(block)
 	}

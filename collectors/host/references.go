@@ -20,6 +20,7 @@ func apiReference(manifest []byte) (kind string) {
 		}
 	}
 	s := pod.Spec
+	//lint:ignore SA1019 clusters still have it
 	refers("serviceaccounts", s.ServiceAccountName != "" || s.DeprecatedServiceAccount != "")
 	refers("secrets", slices.ContainsFunc(s.ImagePullSecrets, func(r corev1.LocalObjectReference) bool { return r.Name != "" }))
 	refers("resourceclaims", len(s.ResourceClaims) > 0)
@@ -34,6 +35,7 @@ func apiReference(manifest []byte) (kind string) {
 		}
 	}
 	for _, v := range s.Volumes {
+		//lint:ignore SA1019 clusters still have it
 		refers("secrets", v.Secret != nil || v.AzureFile != nil || v.ISCSI != nil && v.ISCSI.SecretRef != nil)
 		refers("configmaps", v.ConfigMap != nil)
 		refers("csidrivers", v.CSI != nil)

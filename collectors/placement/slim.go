@@ -23,6 +23,7 @@ func slim(p *corev1.Pod) *corev1.Pod {
 			TerminationGracePeriodSeconds: s.TerminationGracePeriodSeconds,
 		},
 		Status: corev1.PodStatus{
+			//lint:ignore SA1019 clusters still have it
 			Phase: st.Phase, NominatedNodeName: st.NominatedNodeName, StartTime: st.StartTime, Resize: st.Resize,
 			ContainerStatuses: slimStatuses(st.ContainerStatuses), InitContainerStatuses: slimStatuses(st.InitContainerStatuses),
 			ResourceClaimStatuses: st.ResourceClaimStatuses, ExtendedResourceClaimStatus: st.ExtendedResourceClaimStatus,
@@ -97,6 +98,8 @@ func slimStatuses(ss []corev1.ContainerStatus) []corev1.ContainerStatus {
 // attached reports whether a volume may bind a pod to a node: it is one that is
 // attached or mounted from elsewhere, and not made of what is on every node.
 func attached(v corev1.VolumeSource) bool {
+	//lint:ignore SA1019 clusters still have it
 	return v.PersistentVolumeClaim != nil || v.Ephemeral != nil || v.CSI != nil || v.GCEPersistentDisk != nil ||
+		//lint:ignore SA1019 clusters still have it
 		v.AWSElasticBlockStore != nil || v.AzureDisk != nil || v.Cinder != nil || v.RBD != nil || v.ISCSI != nil
 }

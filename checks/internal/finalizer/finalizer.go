@@ -4,7 +4,7 @@ package finalizer
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -59,7 +59,7 @@ func Repairs(running addon.Running, namespace string, finalizers ...string) []ch
 		Effect: effect.Unrelated,
 		Cost:   effect.Cost{GivesUp: "those objects for good, and that controller's cleanup of what they created, such as cloud resources"},
 	}
-	isInvalid := func(name string) bool { return len(validation.IsQualifiedName(name)) > 0 }
+	isInvalid := func(name string) bool { return len(content.IsLabelKey(name)) > 0 }
 	restart := checks.Remedy{
 		Title: "get the controller that owns the finalizer " + names + " running again", If: "that controller is still installed", Risk: checks.Disruptive,
 	}

@@ -220,7 +220,7 @@ func (p faultyPod) lift(name, limit string) checks.Remedy {
 	if name == "cpu" || q.Value() < deliberate {
 		return p.edit(fmt.Sprintf("remove the %s limit of %s", name, limit), edit.Change{Op: edit.RemoveLimit, Name: name})
 	}
-	q.Add(q.DeepCopy())
+	q.Add(q)
 	r := p.edit(fmt.Sprintf("raise the memory limit from %s to %s", limit, &q), edit.Change{Op: edit.SetLimit, Name: name, Value: q.String()})
 	r.If = "the node has enough free memory for the new limit"
 	return r

@@ -322,7 +322,7 @@ func (r refusal) quota(x *Group, in Input, alike []refusal) []Change {
 	state := "has too little left"
 	for _, k := range slices.Sorted(maps.Keys(each)) {
 		h, u, e := hard[k], used[k], each[k]
-		one, all := u.DeepCopy(), u.DeepCopy()
+		one, all := u, u
 		one.Add(e)
 		all.Add(sum[k])
 		if i >= 0 {
@@ -378,7 +378,7 @@ func quotaUsage(name corev1.ResourceName, hard, used resource.Quantity, requests
 	if used.Cmp(hard) >= 0 {
 		return fmt.Sprintf("none of its %s %s left, %s needed per pod", hard.String(), name, needed)
 	}
-	left := hard.DeepCopy()
+	left := hard
 	left.Sub(used)
 	return fmt.Sprintf("%s %s left, %s needed per pod", left.String(), name, needed)
 }

@@ -22,6 +22,7 @@ func summarize(object objects.Object) (details []string) {
 	add := func(format string, a ...any) { details = append(details, fmt.Sprintf(format, a...)) }
 	switch o := object.(type) {
 	case *corev1.Pod:
+		//lint:ignore SA1019 clusters still have it
 		add("%s", cmp.Or(o.Status.Phase, corev1.PodUnknown))
 		for _, c := range o.Status.Conditions {
 			if c.Type == corev1.PodReady {

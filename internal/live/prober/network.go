@@ -80,7 +80,7 @@ func (p *probe) addClients(pod *corev1.PodSpec) {
 			c := pod.Containers[0]
 			c.Name = name
 			c.ReadinessProbe = &corev1.Probe{PeriodSeconds: 1, TimeoutSeconds: 2}
-			c.ReadinessProbe.TCPSocket = &corev1.TCPSocketAction{Host: to.Addr().String(), Port: intstr.FromInt(int(to.Port()))}
+			c.ReadinessProbe.TCPSocket = &corev1.TCPSocketAction{Host: to.Addr().String(), Port: intstr.FromInt32(int32(to.Port()))}
 			pod.Containers = append(pod.Containers, c)
 		}
 	}

@@ -30,6 +30,7 @@ func (m *Model) Key(pod *v1.Pod) string {
 	own := len(s.ResourceClaims) > 0
 	for i := range s.Volumes {
 		v := &s.Volumes[i]
+		//lint:ignore SA1019 clusters still have it
 		if v.PersistentVolumeClaim != nil || v.Ephemeral != nil || v.GCEPersistentDisk != nil || v.AWSElasticBlockStore != nil || v.RBD != nil || v.ISCSI != nil || csi.IsInlineMigratable(v) {
 			k.Volumes = append(k.Volumes, *v)
 		}

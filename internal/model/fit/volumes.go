@@ -165,6 +165,7 @@ func (c *cycle) podVolumes() {
 	var uses bool
 	for i := range c.pod.Spec.Volumes {
 		v := &c.pod.Spec.Volumes[i]
+		//lint:ignore SA1019 clusters still have it
 		if v.GCEPersistentDisk != nil || v.AWSElasticBlockStore != nil || v.RBD != nil || v.ISCSI != nil {
 			c.volumes.disks = append(c.volumes.disks, v)
 		}
@@ -375,15 +376,18 @@ func (c *cycle) volumeRestrictions(n *nodeInfo, r *result) {
 func diskConflict(v *v1.Volume, pod *v1.Pod) bool {
 	for i := range pod.Spec.Volumes {
 		o := &pod.Spec.Volumes[i]
+		//lint:ignore SA1019 clusters still have it
 		if a, b := v.GCEPersistentDisk, o.GCEPersistentDisk; a != nil && b != nil && a.PDName == b.PDName && !(a.ReadOnly && b.ReadOnly) {
 			return true
 		}
+		//lint:ignore SA1019 clusters still have it
 		if a, b := v.AWSElasticBlockStore, o.AWSElasticBlockStore; a != nil && b != nil && a.VolumeID == b.VolumeID {
 			return true
 		}
 		if a, b := v.ISCSI, o.ISCSI; a != nil && b != nil && a.IQN == b.IQN && !(a.ReadOnly && b.ReadOnly) {
 			return true
 		}
+		//lint:ignore SA1019 clusters still have it
 		if a, b := v.RBD, o.RBD; a != nil && b != nil && a.RBDPool == b.RBDPool && a.RBDImage == b.RBDImage && !(a.ReadOnly && b.ReadOnly) &&
 			slices.ContainsFunc(a.CephMonitors, func(s string) bool { return slices.Contains(b.CephMonitors, s) }) {
 			return true

@@ -44,6 +44,7 @@ func (e *encoder) newBatch(packed []byte, entries []entry, indexes []int32, comp
 			}
 		}
 		if compress && (len(plain) >= chunkSize || isLast) {
+			//lint:ignore SA1019 its successor would be a further module, for data that only this process reads
 			e.scratch = s2.Encode(e.scratch[:cap(e.scratch)], plain)
 			b.chunks, b.size, plain = append(b.chunks, slices.Clone(e.scratch)), b.size+len(e.scratch), plain[:0]
 		}

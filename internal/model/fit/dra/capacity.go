@@ -13,7 +13,7 @@ type capacity map[resourcev1.QualifiedName]resource.Quantity
 
 func (c capacity) add(more capacity) {
 	for name, q := range more {
-		sum := c[name].DeepCopy()
+		sum := c[name]
 		sum.Add(q)
 		c[name] = sum
 	}
@@ -80,11 +80,7 @@ func inRange(q resource.Quantity, r *resourcev1.CapacityRequestPolicyRange) (res
 	return q, r.Max == nil || q.Cmp(*r.Max) <= 0
 }
 
-// dec is a copy: AsDec changes the quantity itself.
-func dec(q resource.Quantity) *inf.Dec {
-	c := q.DeepCopy()
-	return new(inf.Dec).Set(c.AsDec())
-}
+func dec(q resource.Quantity) *inf.Dec { return new(inf.Dec).Set(q.AsDec()) }
 
 // atLeast is the first of the values, which rise, that is enough.
 func atLeast(q resource.Quantity, values []resource.Quantity) (resource.Quantity, bool) {

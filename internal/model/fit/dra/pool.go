@@ -149,7 +149,7 @@ func (v *Inventory) pool(id poolID, of, others []*resourcev1.ResourceSlice) *poo
 			}
 			sets[set.Name] = true
 			for name, c := range set.Counters {
-				q := c.Value.DeepCopy()
+				q := c.Value
 				p.left[counter{set.Name, name}] = &q
 			}
 		}

@@ -237,7 +237,7 @@ func compare(a, b ref.Val) int {
 }
 
 func sum(a, b ref.Val, add func(*resource.Quantity, resource.Quantity)) ref.Val {
-	out := a.Value().(*resource.Quantity).DeepCopy()
+	out := *a.Value().(*resource.Quantity)
 	if n, ok := b.Value().(int64); ok {
 		add(&out, *resource.NewQuantity(n, resource.DecimalExponent))
 	} else {
