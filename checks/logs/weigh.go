@@ -52,11 +52,17 @@ func readings(l *logs.Log, check string) (out []assessment) {
 		if check != "" && h.ID != check {
 			continue
 		}
+		h.Cleared = h.Cleared || slices.ContainsFunc(l.Hits, func(other logs.Hit) bool { return other.Cleared && hasLinesOf(other, h) })
 		if r, ok := h.Result(); ok {
 			out = append(out, reading{r, l.Narrow(h), h}.weigh())
 		}
 	}
 	return out
+}
+
+// hasLinesOf reports whether a hit is built on all the lines of another, so that its recovery ends both.
+func hasLinesOf(h, other logs.Hit) bool {
+	return h.Sample == other.Sample && h.Count >= other.Count && h.Last.Equal(other.Last) && !h.First.After(other.First)
 }
 
 // current reports whether the hit is a problem that has not ended.

@@ -43,7 +43,9 @@ func versionSkew(p *checks.Pass) {
 	}
 	api, gap := checks.One(p, cluster.Version)
 	if gap != nil {
-		p.Unknown(nodes.All, gap)
+		if !suspectNewerWorkers(p, h) {
+			p.Unknown(nodes.All, gap)
+		}
 		return
 	}
 	most := lifecycle.MostBehind(lifecycle.Kubelet, api.Minor)
@@ -87,6 +89,33 @@ func versionSkew(p *checks.Pass) {
 			checks.Count(oldest.older, "minor version"), api.Git)
 	}
 	v.Saw(nodes.Conditions, "oldest kubelet", oldest.version, fmt.Sprintf("%d minor versions", most), skewSource)
+}
+
+// suspectNewerWorkers warns of a kubelet that is newer than that of every control-plane node, and reports whether there is one.
+// Those nodes are upgraded first, so their version is probably that of the API server.
+func suspectNewerWorkers(p *checks.Pass, h nodes.Health) bool {
+	var newest, ofControlPlane cluster.Release
+	for _, version := range slices.Sorted(maps.Keys(h.Kubelets)) {
+		r, _ := cluster.ParseRelease(version) // an unreadable one is older than any
+		if r.Minor > newest.Minor {
+			newest = r
+		}
+		if r.Minor > ofControlPlane.Minor && h.Kubelets[version].OnControlPlane {
+			ofControlPlane = r
+		}
+	}
+	if ofControlPlane.Minor == 0 || newest.Minor == ofControlPlane.Minor {
+		return false
+	}
+	workers := h.Kubelets[newest.Git]
+	p.Warn(nodes.All, "kubelet %s on %s is probably newer than the API server, because the control-plane nodes run %s",
+		newest.Git, nodesLike(workers.Nodes, workers.Example), ofControlPlane.Git).
+		Note(checks.NoteReason, "a kubelet must not be newer than the API server").
+		OnlyRemedy(
+			checks.Remedy{Title: "read the API server's version", Command: "kubectl version", Risk: checks.ReadOnly},
+			checks.Remedy{Title: "upgrade the control plane, one minor version at a time", If: "the API server is older than that kubelet", Risk: checks.Disruptive},
+		)
+	return true
 }
 
 func nodesLike(count int, example string) string {

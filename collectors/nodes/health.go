@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/kube"
 )
@@ -64,6 +65,8 @@ func (w Workers) Outage() bool { return w.All > 1 && w.Healthy == 0 }
 type Kubelet struct {
 	Nodes   int
 	Example string
+	// OnControlPlane says that one of those nodes is a control-plane node.
+	OnControlPlane bool
 }
 
 // maxDistinct bounds zones and versions; there are a few.
@@ -149,6 +152,7 @@ func (h *Health) add(o *corev1.Node) {
 	if k.Nodes++; k.Example == "" {
 		k.Example = strings.Clone(o.Name)
 	}
+	k.OnControlPlane = k.OnControlPlane || cluster.RunsControlPlane(o.Labels)
 	if known || len(h.Kubelets) < maxDistinct {
 		h.Kubelets[strings.Clone(v)] = k
 	}

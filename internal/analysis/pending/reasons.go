@@ -61,8 +61,8 @@ var byReason = []struct {
 	{"free ports", lookHolders, "add a node, run one replica per node, or remove hostPort from OWNER", "access through the node's port if you remove hostPort"},
 	{"existing pods anti-affinity", lookHolders, "add a node, or relax the required podAntiAffinity of the running pods that keep the Pending pod away", ""},
 	{"missing required label", lookLabels, "give the nodes the label that the topologyKey of the spread constraint names, or correct that key in OWNER", "the spread over the present topologyKey if you change that key"},
-	{"topology spread", lookPods, "add capacity in the domain with the fewest matching pods, or set whenUnsatisfiable: ScheduleAnyway in OWNER; " +
-		"tainted nodes count as domains unless nodeTaintsPolicy is Honor", "the even spread of the pods if you set ScheduleAnyway"},
+	{"topology spread", lookPods, "add capacity in the domain with the fewest matching pods, or set whenUnsatisfiable: ScheduleAnyway in OWNER",
+		"the even spread of the pods if you set ScheduleAnyway"},
 	{"anti-affinity", lookPods, "add a node, lower the replicas, or change the podAntiAffinity of OWNER from required to preferred", "the guarantee that the pods run apart if you relax podAntiAffinity"},
 	{"pod affinity rules", lookPods, "start the pods that the podAffinity of OWNER selects, on nodes with spare room, or correct the podAffinity", "the guarantee that the pods run together if you change podAffinity"},
 	{"PersistentVolume's node affinity", lookVolumeSite, volumeElsewhere, ""},
@@ -116,7 +116,10 @@ func reasonAdvice(x Group, s subject, nodes nodeEditor) Change {
 			l = lookNodes
 		case r.Kind == pods.Cordoned && r.Nodes > 0:
 			options = slices.Insert(options, 0, "uncordon the "+checks.Count(r.Nodes, "cordoned node")+" if maintenance is over")
-		case r.Kind == pods.Taint && key == "" && reasons[0].Kind == pods.Placement && reasons[0].Detail != pods.MatchesNoNode:
+		case r.Kind == pods.Taint && strings.HasSuffix(reasons[0].Text, "topology spread constraints"):
+			honor := "set nodeTaintsPolicy: Honor in the spread constraint of " + s.holder() + ", so that tainted nodes do not count as empty domains"
+			options = slices.Compact(slices.Insert(options, 0, honor))
+		case r.Kind == pods.Taint && key == "" && reasons[0].Kind == pods.Placement && reasons[0].Permanent() && reasons[0].Detail != pods.MatchesNoNode:
 			// The scheduler tests taints before selectors, so one of these nodes may match.
 			options = slices.Insert(options, 0, "add a toleration to "+s.holder()+" if a tainted node matches its selector")
 			l = lookLabelsAndTaints

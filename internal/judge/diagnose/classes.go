@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"slices"
+	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -45,6 +46,14 @@ func (o *observation) vaguer(other *observation) bool {
 // isUnclassified reports whether o is a failure that the catalogue knows only by its log level.
 func (o *observation) isUnclassified() bool {
 	return o.Kind == c.FatalError && o.Logged && o.Blames == "" && o.Says != 0 && o.Says < c.Suggests
+}
+
+// precedesExit reports whether o is a failed connection, which its program logged just before it exited with an unclassified error.
+func (o *observation) precedesExit(exit *observation) bool {
+	isExit := exit.Kind == c.FatalError && exit.Logged && exit.Says != 0 && exit.Says < c.Suggests && exit.Has(c.Fatal)
+	isJustBefore := !o.During.To.IsZero() && exit.During.To.Sub(o.During.To).Abs() < time.Second // a log may round its times
+	isOfConnection := o.Logged && o.Status.Bad() && slices.Contains(unreachable, o.Kind)
+	return isExit && isOfConnection && isJustBefore && overlap(c.Log, o.Values(c.Log), exit.Values(c.Log))
 }
 
 func (o *observation) isOfComponent() bool {

@@ -63,6 +63,8 @@
 //   - A delay does not explain rejected requests (example: host load, and a policy that denies Lease updates).
 //   - An unclassified line explains nothing outside its pod, unless a known component exits with it (example: an
 //     installer's timeout).
+//   - An unclassified fatal line is the effect of a failed connection in the second before it (example: no route to etcd,
+//     and then "cluster join failed").
 //
 // A finding that the latency budget leads to (package bottleneck) explains the other delays, and none of them explains it.
 //

@@ -53,7 +53,7 @@ func (t *topology) test(e edge) Misfit {
 		return fits // it was found in the log of the failing program, as the latest of many errors
 	case e.cause.sharesFaultyAddOn(e.effect):
 		return fits
-	case t.isLeaseOfStoppedLogger(e):
+	case t.isLeaseOfStoppedLogger(e), e.effect.precedesExit(e.cause):
 		return OtherTime
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace

@@ -88,7 +88,7 @@ func origins(o *observation) []prediction {
 	return out
 }
 
-// wrappers links the outer errors of a message to its inner error.
+// wrappers links the outer errors of a message to its inner error, and an unclassified exit to the error before it.
 func (t *topology) wrappers(inner *observation) []edge {
 	var out []edge
 	follows := c.Follows.Mark(string(inner.Check))
@@ -96,6 +96,8 @@ func (t *topology) wrappers(inner *observation) []edge {
 		if e.State == c.Present && slices.Contains(e.Marks, follows) &&
 			slices.Equal(e.Values(c.Log), inner.Values(c.Log)) && timely(inner, e) {
 			out = append(out, newEdge(inner, e, identified, 0, "it is part of the same error"))
+		} else if e.State == c.Present && inner.precedesExit(e) {
+			out = append(out, newEdge(inner, e, identified, 0, "the process exits just after this error"))
 		}
 	}
 	return out
