@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ktriage/ktriage/internal/config/ownrules"
+	"github.com/ktriage/ktriage/internal/kube/distro"
+	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
 )
@@ -27,12 +29,13 @@ func (a *app) completes(root *cobra.Command) {
 		}
 	}
 	for name, f := range map[string]cobra.CompletionFunc{
-		"context":    a.completeContexts,
-		"namespace":  a.completeNamespaces,
-		"namespaces": a.completeNamespaces,
-		"only":       a.completeChecks,
-		"fail-on":    words("warning", "unknown", "critical", "never"),
-		"color":      words("auto", "always", "never"),
+		"context":      a.completeContexts,
+		"namespace":    a.completeNamespaces,
+		"namespaces":   a.completeNamespaces,
+		"only":         a.completeChecks,
+		"distribution": words(distro.Names()...),
+		"fail-on":      words("warning", "unknown", "critical", "never"),
+		"color":        words("auto", "always", "never"),
 	} {
 		if root.Flags().Lookup(name) != nil {
 			_ = root.RegisterFlagCompletionFunc(name, f) // it fails only where there is one already
@@ -61,6 +64,8 @@ func (a *app) completes(root *cobra.Command) {
 			}
 			return out
 		})
+	case "doctor":
+		root.ValidArgsFunction = a.completeObjects
 	case "pending":
 		root.ValidArgsFunction = first(a.pendingPods)
 	case "plan", "permissions", "checks", "version", "view", "watch": // the other commands take files
@@ -117,6 +122,26 @@ func (a *app) completeNamespaces(cmd *cobra.Command, _ []string, _ string) ([]st
 		out = append(out, m.Name)
 	}
 	return out, cobra.ShellCompDirectiveNoFileComp
+}
+
+// completeObjects completes the name in KIND/NAME, and leaves any other argument to the shell's files.
+func (a *app) completeObjects(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	kind, _, hasKind := strings.Cut(word, "/")
+	ref, isObject := workload.Parse(kind + "/any")
+	if !hasKind || !isObject || isInput(kind) {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	api := ref.Kind.API()
+	path := api.Path()
+	if namespace := cmd.Flags().Lookup("namespace").Value.String(); namespace != "" && ref.Kind != workload.Node {
+		path = strings.TrimSuffix(path, api.Resource) + "namespaces/" + url.PathEscape(namespace) + "/" + api.Resource
+	}
+	var out []string
+	for _, m := range a.ask(cmd, "kube:"+path+"?limit="+mostNames) {
+		out = append(out, kind+"/"+m.Name)
+	}
+	slices.Sort(out)
+	return beginning(slices.Compact(out), word), cobra.ShellCompDirectiveNoFileComp
 }
 
 // pendingPods are the pods that pending is about: NAME with -n, else NAMESPACE/NAME.

@@ -38,9 +38,10 @@ cause first, with evidence and the next command to run. Given files, diagnose
 those instead: captures, logs, metrics, kubectl output or support bundles.
 Captures of several nodes from one incident give one diagnosis, as --ssh does.
 
-Given a workload, such as deploy/cart, answer only for that, including a
-control-plane fault behind it. The exit code is then that of the workload. A
-file of that name wins. With -n alone, that namespace's problems come first.
+Given an object, such as deploy/cart, node/w-1, svc/cart or pvc/data, answer
+only for that, including a control-plane fault behind it. The exit code is then
+that of the object. A file of that name wins. With -n alone, that namespace's
+problems come first.
 
 A text report comes at once if the first sample shows a critical cause, such as
 a stopped component. An explicit --window is always sampled.
@@ -110,7 +111,7 @@ critical, unknown, warning, ok.`,
 				}
 			}
 			d.Namespace = f.Kube.Overrides.Context.Namespace
-			if d.Workload.Name != "" {
+			if d.Workload.Name != "" && d.Workload.Kind != workload.Node {
 				d.Workload.Namespace = d.Namespace
 			}
 			if err := f.ValidatePeriod(a.Now()); err != nil {
@@ -191,7 +192,7 @@ func workloadAndFiles(args []string) (w workload.Ref, files []string, _ error) {
 		case isInput(arg) || looksLikeFile(arg) || (!isWorkload && !looksLikeObject(arg)):
 			files = append(files, arg)
 		case !isWorkload:
-			return w, nil, usererr.Hint(usererr.Usagef("%s is neither a file nor a workload (deploy, sts, ds, job or pod)", arg),
+			return w, nil, usererr.Hint(usererr.Usagef("%s is neither a file nor an object that doctor takes (deploy, sts, ds, job, pod, node, svc or pvc)", arg),
 				"without it, ktriage doctor checks the whole cluster")
 		case w.Name != "":
 			return w, nil, usererr.Usagef("doctor takes one workload, got %s and %s", w, ref)

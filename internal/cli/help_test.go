@@ -61,3 +61,22 @@ func TestShortHelpFitsOneScreen(t *testing.T) {
 		}
 	}
 }
+
+func TestFixHelpFitsTwoScreensAndNamesEveryCommand(t *testing.T) {
+	_, short, _ := runPiped(t.Context(), t.TempDir(), "ktriage", "fix", "--help")
+	_, long, _ := runPiped(t.Context(), t.TempDir(), "ktriage", "help", "fix")
+	if strings.Count(short, "\n") > 46 || regexp.MustCompile(`.{81}`).MatchString(short) {
+		t.Errorf("fix --help does not fit two screens:\n%s", short)
+	}
+	_, commands, _ := strings.Cut(long, "Commands:")
+	commands, _, _ = strings.Cut(commands, "Examples:")
+	rows := regexp.MustCompile(`(?m)^  ([a-z-]+) `).FindAllStringSubmatch(commands, -1)
+	if len(rows) < 30 {
+		t.Fatalf("help fix lists only %d commands:\n%s", len(rows), long)
+	}
+	for _, row := range rows {
+		if !regexp.MustCompile(` ` + row[1] + `[ ,\n]`).MatchString(short) {
+			t.Errorf("fix --help lacks %s", row[1])
+		}
+	}
+}

@@ -61,7 +61,7 @@ func fileArgs(cmd *cobra.Command, files []string) error {
 // isInput reports whether --from could read an argument.
 func isInput(arg string) bool {
 	_, err := os.Stat(arg)
-	return err == nil || arg == run.Demo || arg == "-"
+	return err == nil || run.IsDemo(arg) || arg == "-"
 }
 
 // savedFiles are the reports or captures of a command that reads no cluster.

@@ -7,8 +7,10 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/workload"
 )
@@ -34,8 +36,8 @@ func (r *Report) PutFirst(namespace string) {
 
 // NarrowTo keeps only the problems that a workload has. If it has none and is not settled, it keeps those that can hold it up.
 func (r *Report) NarrowTo(w workload.State, gap *collectors.Gap) {
-	own, others := r.divide(func(p Problem) bool { return p.isOf(w.Ref) || r.breaksService(p, w.Ref) })
-	if len(own) == 0 && !w.Settled {
+	own, others := r.divide(func(p Problem) bool { return p.isOf(w.Ref) || r.breaksService(p, w.Ref) || r.stopsKind(p, w.Ref) })
+	if len(own) == 0 && !w.Settled && (gap == nil || w.Kind.IsWorkload()) {
 		own, others = r.divide(func(p Problem) bool { return r.mayHoldUp(p, w.Namespace) })
 	}
 	r.Problems, r.Scope = own, scopeBeside(others)
@@ -99,10 +101,30 @@ func (p Problem) isIn(namespace string) bool {
 }
 
 func (p Problem) isOf(w workload.Ref) bool {
+	if w.Kind == workload.Node {
+		return p.isOfNode(w.Name)
+	}
 	return slices.ContainsFunc(p.things(), func(thing condition.Ref) bool {
 		// By convention, a workload's ConfigMap, Service and ServiceAccount have its name.
 		return isWorkload(thing, w) || (thing.Name == w.Name && thing.Namespace == w.Namespace && w.Namespace != "")
 	})
+}
+
+// isOfNode reports whether a problem's cause is on a node, or whether it affects that Node or is repaired there.
+// A program that only reports the trouble of others does not count.
+func (p Problem) isOfNode(name string) bool {
+	isNode := func(thing condition.Ref) bool { return thing.Kind == condition.RefNode && thing.Name == name }
+	editsNode := func(fix command.Fix) bool {
+		switch e := fix.Action.(type) {
+		case *edit.Object:
+			return e.Resource == "node" && e.Name == name
+		case *edit.Nodes:
+			return slices.Contains(e.Names, name)
+		}
+		return false
+	}
+	return p.Subject.Node == name || slices.ContainsFunc(p.things(), isNode) ||
+		slices.ContainsFunc(p.Steps(), func(step Remedy) bool { return slices.ContainsFunc(step.Fixes, editsNode) })
 }
 
 // breaksService reports whether a workload is the add-on behind a function that a problem impairs. Its pods can be ready all the same.
@@ -114,11 +136,20 @@ func (r *Report) breaksService(p Problem, w workload.Ref) bool {
 	})
 }
 
+// stopsKind reports whether a problem impairs what any Service needs, or a function on a Node.
+func (r *Report) stopsKind(p Problem, w workload.Ref) bool {
+	failsThere := func(n function.NodeStatus) bool { return n.Node == w.Name && n.State.Bad() }
+	return slices.ContainsFunc(r.Functions, func(f function.Status) bool {
+		isOfService := w.Kind == workload.Service && (f.Name == function.Services || f.Name == function.DNS)
+		return (isOfService || (w.Kind == workload.Node && slices.ContainsFunc(f.Nodes, failsThere))) && p.Impairs(f)
+	})
+}
+
 // isWorkload reports whether a thing is a workload, or one of the objects that it has generated.
 func isWorkload(thing condition.Ref, w workload.Ref) bool {
 	owner, ok := identity.WorkloadOf(thing)
 	wanted, _ := identity.WorkloadOf(condition.Ref{Kind: condition.RefKind(w.Kind), Name: w.Name})
-	return ok && owner.Name == wanted.Name && (w.Namespace == "" || owner.Namespace == w.Namespace)
+	return ok && w.Kind.IsWorkload() && owner.Name == wanted.Name && (w.Namespace == "" || owner.Namespace == w.Namespace)
 }
 
 // podPath has the functions through which a workload gets its pods.

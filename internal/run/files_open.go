@@ -19,21 +19,26 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// demo is a recording of a sick cluster: the disks under etcd are slow.
-//
-//go:embed demo.tar.gz
-var demo []byte
+var (
+	//go:embed demo.tar.gz
+	slowDisksDemo []byte
+	//go:embed demo-full-etcd.tar.gz
+	fullEtcdDemo []byte
+)
 
-// Demo stands for that recording wherever a capture can be named.
-const Demo = "demo"
+// demos are recordings of sick clusters, by the name that stands for each wherever a capture can be named.
+var demos = map[string][]byte{"demo": slowDisksDemo, "demo-full-etcd": fullEtcdDemo}
 
-// OpenSaved opens one report or capture: a file, "-" for standard input, or the demo unless a file has its name.
+// IsDemo reports whether a name is that of a built-in capture.
+func IsDemo(name string) bool { return demos[name] != nil }
+
+// OpenSaved opens one report or capture: a file, "-" for standard input, or a demo unless a file has its name.
 func (env *Env) OpenSaved(name string) (io.ReadCloser, error) {
 	if name == "-" {
 		return io.NopCloser(env.Stdin), nil
 	}
-	if name == Demo && !isFile(name) {
-		return io.NopCloser(bytes.NewReader(demo)), nil
+	if IsDemo(name) && !isFile(name) {
+		return io.NopCloser(bytes.NewReader(demos[name])), nil
 	}
 	return os.Open(name)
 }
@@ -99,10 +104,10 @@ func (p *piece) ended() time.Time {
 
 // piece opens what one --from names.
 func (env *Env) piece(ctx context.Context, name string) (*piece, error) {
-	switch name {
-	case Demo:
-		return recorded(name, bytes.NewReader(demo))
-	case "-":
+	switch {
+	case IsDemo(name):
+		return recorded(name, bytes.NewReader(demos[name]))
+	case name == "-":
 		in := interruptible(ctx, env.Stdin)
 		return stream(name, evidence.Stream("stdin", env.Now(), in), in)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	discoveryv1 "k8s.io/api/discovery/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
@@ -80,6 +82,9 @@ func (o *Origin) FindWorkload(ctx context.Context, ref workload.Ref) (workload.S
 	switch {
 	case gap != nil:
 		return unknown, gap, nil
+	case len(found) == 1 && ref.Kind == workload.Service && !found[0].Settled:
+		gap = o.addEndpoints(ctx, &found[0])
+		return found[0], gap, nil
 	case len(found) == 1:
 		return found[0], nil, nil
 	case len(found) > 1:
@@ -95,4 +100,17 @@ func (o *Origin) FindWorkload(ctx context.Context, ref workload.Ref) (workload.S
 		hint = "did you mean " + strings.ToLower(string(ref.Kind)) + "/" + near + "?"
 	}
 	return unknown, nil, usererr.Hint(usererr.Usagef("there is no %s %s%s", ref.Kind, ref.Name, phrase.Prefixed(" in namespace ", ref.Namespace)), hint)
+}
+
+func (o *Origin) addEndpoints(ctx context.Context, service *workload.State) *collectors.Gap {
+	path := "/apis/discovery.k8s.io/v1/endpointslices"
+	if isLive := o.Meta == nil; isLive {
+		path = "/apis/discovery.k8s.io/v1/namespaces/" + url.PathEscape(service.Namespace) + "/endpointslices?labelSelector=" +
+			url.QueryEscape(discoveryv1.LabelServiceName+"="+service.Name)
+	}
+	return o.listAt(ctx, path, func(x objects.Object) {
+		if slice, ok := x.(*discoveryv1.EndpointSlice); ok && slice.Namespace == service.Namespace && slice.Labels[discoveryv1.LabelServiceName] == service.Name {
+			service.AddEndpoints(slice)
+		}
+	})
 }

@@ -20,7 +20,7 @@ func (env *Env) ReadRun(ctx context.Context, what, file string) (*report.Report,
 	if !errors.Is(err, errArchive) || file == "-" {
 		return rep, err
 	}
-	if file == Demo && isFile(file) {
+	if IsDemo(file) && isFile(file) {
 		file = "./" + file
 	}
 	quiet := env.Quiet()

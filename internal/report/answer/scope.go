@@ -50,12 +50,28 @@ func ofWorkload(r *report.Report, depth Depth) Answer {
 func readiness(scope *report.Scope) string {
 	w := scope.Workload
 	switch {
+	case scope.Gap != nil && w.Kind == workload.Service:
+		return w.Ref.String() + " or its endpoints could not be read"
 	case scope.Gap != nil:
 		return w.Ref.String() + " could not be read"
 	case w.Kind == workload.Pod && w.Settled:
 		return w.Ref.String() + " is ready or has completed"
 	case w.Kind == workload.Pod:
 		return w.Ref.String() + " is not ready"
+	case w.Kind == workload.Node && w.Ready == 0:
+		return w.Ref.String() + " is not Ready"
+	case w.Kind == workload.Node && !w.Settled:
+		return w.Ref.String() + " is cordoned"
+	case w.Kind == workload.Node:
+		return w.Ref.String() + " is Ready"
+	case w.Kind == workload.Claim && w.Settled:
+		return w.Ref.String() + " is bound"
+	case w.Kind == workload.Claim:
+		return w.Ref.String() + " is not bound"
+	case w.Kind == workload.Service && w.Settled && w.Desired == 0:
+		return w.Ref.String() + " is an alias for an external name, which is not checked"
+	case w.Kind == workload.Service:
+		return w.Ref.String() + " has " + checks.Count(w.Ready, "ready endpoint")
 	case w.Kind == workload.Job:
 		return fmt.Sprintf("%s has %d of %d pods ready or completed", w.Ref, w.Ready, w.Desired)
 	}

@@ -53,7 +53,7 @@ func (p *PendingPods) Text(s *layout.Screen) string {
 func (w *PendingOptions) SetName(arg string) error {
 	ns, name, ok := strings.Cut(arg, "/")
 	ref, isWorkload := workload.Parse(arg)
-	if isWorkload && w.Namespace != ns {
+	if isWorkload && ref.Kind.IsWorkload() && w.Namespace != ns {
 		ref.Namespace = w.Namespace
 		w.workload = ref
 	}
