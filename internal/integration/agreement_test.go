@@ -282,7 +282,7 @@ func TestASettingCountsForItsComponentOnceItIsACause(t *testing.T) {
 	t.Parallel()
 	var r report.Report
 	judgeRecording(t, recordingsDir+"kubeadm/kubelet-client-key.tar.gz", &r)
-	if text := asText(t, &r, tallScreen); !strings.Contains(unwrapped(text), "API server 1/1 up has a problem (see above)") {
+	if text := asText(t, &r, tallScreen); !strings.Contains(unwrapped(text), "API server 1/1 up has a changed setting") {
 		t.Errorf("want a critical API server:\n%s", text)
 	}
 }

@@ -22,8 +22,6 @@ type Answer struct {
 	Components []Component `json:"components,omitempty"`
 	// More names the flags that show the rest in text and Markdown.
 	More string `json:"-"`
-	// IsCompact is set by a screen that has no room for the table of components.
-	IsCompact bool `json:"-"`
 }
 
 // A Statement is a headline with its rows.

@@ -91,8 +91,8 @@ func TestAComponentsStateSaysItsPartInTheProblems(t *testing.T) {
 		want      string
 	}{
 		{condition.RefPod, false, "ok"},
-		{condition.RefProcess, false, "has a problem (see above)"},
-		{condition.RefLease, true, "affected by a problem above"},
+		{condition.RefProcess, false, "has a problem"},
+		{condition.RefLease, true, "has a problem"},
 	} {
 		f := report.Finding{Component: collectors.Scheduler, Status: checks.Warning, Explained: tt.explained}
 		f.Subject.Kind = tt.subject

@@ -253,50 +253,60 @@ func neglectedDuty(r *report.Report, component collectors.Component) string {
 }
 
 // partInProblems is the state of a component that has no fault or neglected duty with a name.
+// Its own trouble comes before what another problem does to it.
 func partInProblems(r *report.Report, component collectors.Component) (state string) {
-	const own, past = "has a problem (see above)", "had a fault that has ended (see above)"
+	const past = "had a fault that has ended"
 	for _, p := range r.Problems {
 		switch {
 		case !isProcessOf(p.Subject, component):
 		case p.CauseEnded:
 			state = past
 		default:
-			return own
+			return stateWith(p.Condition)
 		}
 	}
 	for _, f := range r.Findings {
 		isOwn := !profiles[component].worksOnObjects || slices.Contains(ownSubjects, f.Subject.Kind)
 		switch {
 		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component):
+		case f.Explained && conditionOf(r, f) == c.WorkloadUnavailable: // it only reports the trouble of those workloads
 		case slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return p.CauseEnded && p.Check == f.Check && p.Target.Is(f.Target) }):
 			state = past
 		case f.Explained, len(f.Affects) > 1 && f.Subject.Kind == c.RefFile: // a file between two components, such as a client certificate
-			state = cmp.Or(state, "affected by "+causeOf(r, f))
+			state = cmp.Or(state, stateWith(conditionOf(r, f)))
 		default:
-			return own
+			return stateWith(conditionOf(r, f))
 		}
 	}
 	return state
 }
 
-// causeOf says where the report has the problem that explains a finding.
-func causeOf(r *report.Report, f report.Finding) string {
-	i := slices.IndexFunc(r.Problems, func(p report.Problem) bool {
-		isSymptom := func(s report.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) }
-		return slices.ContainsFunc(p.Symptoms, isSymptom) || (p.Check == f.Check && p.Target.Is(f.Target))
-	})
-	ordinals := []string{"first", "second", "third", "fourth", "fifth"}
-	switch {
-	case i == 0, len(r.Problems) == 1:
-		return "the main problem"
-	case i < 0:
-		return "a problem above"
-	case len(r.Problems) == 2:
-		return `the problem under "Also"`
-	case i <= len(ordinals):
-		return "the " + ordinals[i-1] + ` problem under "Also"`
+// conditionOf returns the condition of a finding that is the cause or a symptom of a problem, or "".
+func conditionOf(r *report.Report, f report.Finding) c.Kind {
+	for _, p := range r.Problems {
+		if p.Check == f.Check {
+			return p.Condition
+		}
+		if i := slices.IndexFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == f.Check }); i >= 0 {
+			return p.Symptoms[i].Condition
+		}
 	}
-	return fmt.Sprintf(`problem %d under "Also"`, i)
+	return ""
+}
+
+// otherStates reword the conditions whose names do not read as the state of a component.
+var otherStates = map[c.Kind]string{
+	c.Hazard: "has a risky setting or version", c.ConfigChanged: "has a changed setting", c.ObjectMissing: "lacks an object that it needs",
+	c.CertExpired: "has an expired certificate", c.CertUntrusted: "has an untrusted certificate", c.TLSFailing: "TLS handshakes fail",
+	c.DBLarge: "large database", c.DBGrowing: "growing database", c.VotersEven: "has an even number of voters",
+	c.RunawayWriter: "a client keeps writing", c.WriteFlood: "flooded with writes", c.AuditFailing: "cannot write its audit log",
+	c.RequestsRejected: "its requests are rejected", c.LeaseRequestsFail: "cannot renew its Lease", c.LeaseNotRenewed: "does not renew its Lease",
+	c.LeaseRenewalSlow: "renews its Lease slowly",
+}
+
+// stateWith words a condition as the state of a component.
+func stateWith(kind c.Kind) string {
+	return cmp.Or(faults[kind], otherStates[kind], strings.ReplaceAll(string(kind), "-", " "), "has a problem")
 }
 
 // ownSubjects are the parts of a component, as opposed to the objects that it works on.

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
@@ -40,6 +41,7 @@ type digest struct {
 }
 
 type brief struct {
+	ID         string              `json:"id,omitempty"` // for ktriage accept and --wait-for
 	Check      checks.ID           `json:"check"`
 	Target     collectors.Target   `json:"target"`
 	Status     checks.Status       `json:"status"`
@@ -49,9 +51,15 @@ type brief struct {
 	LastSeen   time.Time           `json:"lastSeen,omitzero"`
 	Impact     impact.Level        `json:"impact,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
-	Steps      []report.Remedy     `json:"steps,omitempty"`
+	Steps      []briefStep         `json:"steps,omitempty"`
 	NoRepair   string              `json:"noRepair,omitempty"`
 	FixCommand string              `json:"fixCommand,omitempty"`
+}
+
+type briefStep struct {
+	report.Remedy
+	// Irreversible is set if the step deletes data that no undo brings back.
+	Irreversible bool `json:"irreversible,omitempty"`
 }
 
 // Problems writes only the problems of a report as JSON, with their first steps.
@@ -89,11 +97,29 @@ func Problems(w io.Writer, r *report.Report) error {
 func briefs(ps []report.Problem, most int) []brief {
 	out := []brief{}
 	for _, p := range ps[:min(most, len(ps))] {
-		steps := slices.Clone(p.Steps())
-		for i := range steps {
-			steps[i].Parts = nil // they repeat the title
-		}
-		out = append(out, brief{p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, steps, p.NoRepair, p.FixCommand})
+		out = append(out, brief{p.ID, p.Check, p.Target, p.Status, p.Headline(), p.Summary, p.State, p.LastSeen, p.Impact, p.Confidence, briefSteps(p), p.NoRepair, p.FixCommand})
 	}
 	return out
+}
+
+func briefSteps(p report.Problem) (steps []briefStep) {
+	for i, remedy := range p.Steps() {
+		step := briefStep{remedy, isIrreversible(remedy)}
+		step.Parts = nil // they repeat the title
+		if step.Irreversible {
+			step.Undo = ""
+		}
+		if step.Then && i > 0 && steps[i-1].Decision { // a script that skips a repair must skip all of it
+			step.Decision = true
+		}
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// erasingRecipes delete etcd's history, Events or a member.
+var erasingRecipes = []edit.RecipeID{edit.Compact, edit.EndNoSpace, edit.PruneEvents, edit.RemoveMember, edit.ReplaceMember}
+
+func isIrreversible(r report.Remedy) bool {
+	return (r.Risk == checks.Dangerous && r.Undo == "") || slices.Contains(erasingRecipes, edit.RecipeID(r.Recipe))
 }

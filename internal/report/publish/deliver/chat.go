@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -35,7 +36,7 @@ func chat(r, before *report.Report, u Update) string {
 	}
 	open := slices.Clone(r.Problems)
 	tell := func(label string, p report.Problem, details string) {
-		item := label + ": " + quote(p.Statement()) + details
+		item := label + ": " + headlineAndCause(r, p) + details
 		if len(p.Leads) > 0 {
 			item += "\nCoincides with (a lead, not proof): " + quote(p.Leads[0].Summary)
 		}
@@ -68,7 +69,9 @@ func chat(r, before *report.Report, u Update) string {
 		tell(label, e.Problem, phrase.Prefixed("\nWhen: ", during(e.New)))
 	}
 	for _, x := range gone {
-		items = append(items, "ENDED (was "+x.Worst.String()+"): "+quote(x.Problem.Headline())+about(x))
+		if item := "ENDED (was " + x.Worst.String() + "): " + quote(x.Problem.Headline()) + about(x); !slices.Contains(items, item) {
+			items = append(items, item)
+		}
 	}
 	for _, x := range unseen {
 		items = append(items, "UNKNOWN (was "+x.Worst.String()+", and may still be): "+quote(x.Problem.Headline())+about(x))
@@ -91,6 +94,18 @@ func chat(r, before *report.Report, u Update) string {
 		head += "\n\n" + item
 	}
 	return head
+}
+
+// headlineAndCause words a problem as the report does: what users notice, and why.
+func headlineAndCause(r *report.Report, p report.Problem) string {
+	statement := answer.OfProblem(r, p, answer.Brief)
+	text := quote(statement.Headline)
+	for _, topic := range []answer.Topic{answer.Cause, answer.Symptom} {
+		if lines := statement.Rows[topic]; len(lines) > 0 {
+			text += "\n" + topic.Label() + ": " + quote(lines[0].Text)
+		}
+	}
+	return text
 }
 
 // clusterName adds the API server's address, because kubeadm calls every cluster "kubernetes".

@@ -116,12 +116,12 @@ func TestText(t *testing.T) {
 	got := sent(rt.RunAt("15m", quota, recurring, rejected), rt.RunAt("0s", quota, fixed)).Text
 	want := strings.ReplaceAll(`ktriage on "prod": 1 new problem, 1 episode between runs, 1 problem ended. Status now: warning.
 
-NEW (warning): "recurring: etcd on cp-2 has a slow disk: WAL fsync took over 1s"
+NEW (warning): "etcd on cp-2 has a slow disk: WAL fsync took over 1s (at times, but not now)"
 Coincides with (a lead, not proof): "CronJob ops/backup ran at 3 of 3 episodes"
 Next: "see what writes to the disk"
 "iostat -x 1 5"
 
-BEGAN AND ENDED: "at the time: kube-apiserver on cp-1: rejected 40 requests"
+BEGAN AND ENDED: "kube-apiserver on cp-1: rejected 40 requests"
 When: between Jan 02 12:00:10 and 12:15:00 (UTC)
 Next: "ktriage explain apf-requests-rejected"
 

@@ -25,7 +25,7 @@ func paragraphs(s *layout.Screen, rows answer.Rows, groups ...[]answer.Topic) {
 const defaultHeight = 24
 
 // fitted leaves out optional lines, the least important first, while the answer is longer than the screen. It never cuts one.
-// Then it writes the table of components as a paragraph. Further problems do not count, so that they displace no evidence.
+// Further problems do not count, so that they displace no evidence.
 func fitted(a answer.Answer, o Options) answer.Answer {
 	others := a.Rows[answer.Also]
 	delete(a.Rows, answer.Also)
@@ -41,10 +41,6 @@ func fitted(a answer.Answer, o Options) answer.Answer {
 	}
 	leaveOut(report.Detail)
 	leaveOut(report.Context)
-	if whole := height(a, o); a.Status.Bad() && isTooLong() {
-		a.IsCompact = true
-		a.IsCompact = height(a, o) < whole
-	}
 	if len(others) > 0 {
 		a.Rows[answer.Also] = others
 	}

@@ -42,12 +42,7 @@ func Write(w io.Writer, r *report.Report, o Options) error {
 func brief(s *layout.Screen, a answer.Answer) {
 	headline(s, a.Statement)
 	paragraphs(s, a.Rows, answer.Paragraphs...)
-	if a.IsCompact {
-		s.Gap()
-		s.Text(layout.Plain, a.Summary())
-	} else {
-		components(s, a)
-	}
+	components(s, a)
 	s.Text(layout.Faint, "More: "+a.More)
 }
 
