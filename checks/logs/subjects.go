@@ -57,6 +57,9 @@ var knownWebhooks = &collectors.Fact[[]webhooks.Hook]{
 
 func needs(c *interpret.Check) []collectors.Any {
 	out := []collectors.Any{logs.Seen}
+	if hasPendingRows(c) {
+		out = append(out, cordons)
+	}
 	if readsOperators(c) {
 		out = append(out, published.Operators)
 	}

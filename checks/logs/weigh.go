@@ -52,6 +52,7 @@ func readings(l *logs.Log, check string) (out []assessment) {
 		if check != "" && h.ID != check {
 			continue
 		}
+		h = whileRetried(h, l.Hits)
 		h.Cleared = h.Cleared || slices.ContainsFunc(l.Hits, func(other logs.Hit) bool { return other.Cleared && hasLinesOf(other, h) })
 		if r, ok := h.Result(); ok {
 			out = append(out, reading{r, l.Narrow(h), h}.weigh())
@@ -184,6 +185,9 @@ func (r reading) reportedBy() string {
 		return r.hit.Follows
 	}
 	for _, other := range r.log.Hits {
+		if isRetryOf(r.hit, other) {
+			return other.ID
+		}
 		if r.Entry.Yields != "" && other.Entry == r.Entry.Yields && other.Count >= r.hit.Count && r.hit.Last.Sub(other.Last).Abs() < time.Second {
 			return other.ID
 		}
