@@ -24,7 +24,7 @@ rules:
 - apiGroups: [""]
   resources: ["namespaces"]
   verbs: ["list"]
-# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 232 more
+# admission-blocks-control-plane, admission-manifests, apf-catch-all-used, apf-inflight-near-limit and 233 more
 - apiGroups: [""]
   resources: ["nodes"]
   verbs: ["list"]
