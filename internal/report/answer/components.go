@@ -269,7 +269,6 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 		isOwn := !profiles[component].worksOnObjects || slices.Contains(ownSubjects, f.Subject.Kind)
 		switch {
 		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component):
-		case f.Explained && conditionOf(r, f) == c.WorkloadUnavailable: // it only reports the trouble of those workloads
 		case slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return p.CauseEnded && p.Check == f.Check && p.Target.Is(f.Target) }):
 			state = past
 		case f.Explained, len(f.Affects) > 1 && f.Subject.Kind == c.RefFile: // a file between two components, such as a client certificate
@@ -301,12 +300,15 @@ var otherStates = map[c.Kind]string{
 	c.DBLarge: "large database", c.DBGrowing: "growing database", c.VotersEven: "has an even number of voters",
 	c.RunawayWriter: "a client keeps writing", c.WriteFlood: "flooded with writes", c.AuditFailing: "cannot write its audit log",
 	c.RequestsRejected: "its requests are rejected", c.LeaseRequestsFail: "cannot renew its Lease", c.LeaseNotRenewed: "does not renew its Lease",
-	c.LeaseRenewalSlow: "renews its Lease slowly",
+	c.LeaseRenewalSlow: "renews its Lease slowly", c.LeaseLost: "has lost its Lease", c.StorageSlow: "waits for etcd", c.APINotReady: "not ready",
+	c.WorkloadUnavailable: "some of its workloads lack pods", c.QuotaExceeded: "a quota rejects some of its pods", c.ConfigInvalid: "has an invalid setting",
+	// As symptoms, these do not show that the disk or the network is at fault.
+	c.WALFsyncSlow: "slow", c.BackendCommitSlow: "slow", c.DiskSlow: "slow", c.PeerLatencyHigh: "slow",
 }
 
 // stateWith words a condition as the state of a component.
 func stateWith(kind c.Kind) string {
-	return cmp.Or(faults[kind], otherStates[kind], strings.ReplaceAll(string(kind), "-", " "), "has a problem")
+	return cmp.Or(otherStates[kind], faults[kind], strings.ReplaceAll(string(kind), "-", " "), "has a problem")
 }
 
 // ownSubjects are the parts of a component, as opposed to the objects that it works on.
