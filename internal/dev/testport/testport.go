@@ -4,6 +4,9 @@
 // connection that goes out before it is listened on: the kernel chooses those from
 // the same range. A member of etcd that starts anew, or an address where nobody may
 // answer, needs one that nobody is given.
+//
+// The tests of several packages run at once, each in its own process. So a TCP port is reserved by
+// binding the UDP port with the same number until the process exits.
 package testport
 
 import (
@@ -23,30 +26,39 @@ const (
 )
 
 var (
-	mu    sync.Mutex
-	given = map[int]bool{}
+	mu sync.Mutex
+	// reservations keeps the garbage collector from closing the sockets.
+	reservations []net.PacketConn
 )
 
-// Addr is an address of the loopback interface, with a port where nothing listens
-// and that this process was not given before.
+// Addr is an address of the loopback interface, with a TCP port where nothing listens
+// and that no running process was given before.
 func Addr() (string, error) {
-	mu.Lock()
-	defer mu.Unlock()
 	var errs []error
 	// One busy port in a hundred is many: a hundred tries fail when something else is wrong.
 	for range 100 {
-		port := first + rand.IntN(last-first)
-		if given[port] {
-			continue
+		addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(first+rand.IntN(last-first)))
+		err := reserve(addr)
+		if err == nil {
+			return addr, nil
 		}
-		addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		given[port] = true
-		return addr, l.Close()
+		errs = append(errs, err)
 	}
 	return "", fmt.Errorf("no port to listen on: %w", errors.Join(errs...))
+}
+
+func reserve(addr string) error {
+	reservation, err := net.ListenPacket("udp", addr)
+	if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		reservation.Close()
+		return err
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	reservations = append(reservations, reservation)
+	return l.Close()
 }
