@@ -21,7 +21,6 @@ const (
 	harmless                        // nothing fails because of it now
 	ownFault                        // the containers of one application fail
 	unclassified                    // a message that ktriage does not understand
-	background                      // it is old, and does the cluster no harm
 )
 
 // settledAfter is how long a problem that impairs a function must have been recorded to count as known. A first run may be made
@@ -41,20 +40,23 @@ func (p Problem) causes() []checks.Finding { return append([]checks.Finding{p.Ro
 
 func (r Run) concernOf(p Problem) concern {
 	isOfWorkloads := p.Impact.IsOfWorkloads && p.Status() != checks.Critical
-	isHarmless := r.isHarmless(p)
 	switch {
 	case p.isUnclassified():
 		return unclassified
-	case r.isOld(p) && (isOfWorkloads || isHarmless):
-		return background
 	case isOfWorkloads && trait.HarmOf(p.Condition) == trait.Container && p.Impact.Namespaces <= 1:
 		return ownFault
-	case isHarmless:
+	case r.isHarmless(p):
 		return harmless
 	case isOfWorkloads:
 		return holdsUpWorkloads
 	}
 	return harmsCluster
+}
+
+// isBackground reports whether a ranked problem is old, and does the cluster no harm. Among such problems the concern still decides,
+// because the first run may have been made during an incident, and has then recorded that incident too.
+func (p Problem) isBackground() bool {
+	return p.isOld && p.concern != harmsCluster && p.concern != unclassified
 }
 
 // isHarmless reports whether no work is seen to fail because of a problem. Only a healthy run shows that a delay is harmless.

@@ -37,6 +37,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		beforeEdit  = oldFault
 		ended       = problem("ended", c.NoSpaceAlarm, impact.Degraded, function.Unknown)
 		imminent    = problem("new", c.EndpointWrong, impact.Imminent, function.Unknown)
+		oldBypass   = problem("bypass", c.WebhookSkipped, impact.Risk, function.Unknown)
 	)
 	unusedClaim.Root.Subject.Kind, unusedClaim.Impact.IsOfWorkloads = c.RefClaim, true
 	critical.Root.Status, beforeEdit.Preexisting = checks.Critical, true
@@ -61,6 +62,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		"a risk precedes a wrong image":          {newImage, newRisk, 0, "new"},
 		"so does a pod that waits":               {newImage, oldPod, 0, "old"},
 		"unless that is known":                   {newImage, oldPod, time.Minute, "image"},
+		"of known ones, a pod that waits leads":  {oldBypass, oldPod, time.Minute, "old"},
 		"a claim without pods follows a pod":     {unusedClaim, newPod, 0, "new"},
 		"without a record the impact decides":    {newPod, oldLoad, 0, "old"},
 		"an ended fault follows a critical one":  {ended, imminent, 0, "new"},
@@ -70,6 +72,7 @@ func TestNewHarmComesFirst(t *testing.T) {
 		if tt.known > 0 {
 			r.Healthy = &healthy.Record{Problems: []healthy.Known{
 				{Check: "old", Target: collectors.Target{}.String(), Status: checks.Warning, Since: now.Add(-tt.known)},
+				{Check: "bypass", Target: collectors.Target{}.String(), Status: checks.Warning, Since: now.Add(-tt.known)},
 			}}
 		}
 		got := []Problem{tt.a, tt.b}

@@ -22,6 +22,9 @@ type rankingKey struct {
 // rankingKeys order problems. The first key in which two differ decides.
 var rankingKeys = []rankingKey{
 	{"severity", func(a, b Problem, _ []impact.Impact) int { return b.Status().Severity() - a.Status().Severity() }, LessSevere},
+	{"background", func(a, b Problem, _ []impact.Impact) int {
+		return order.TrueFirst(!a.isBackground(), !b.isBackground())
+	}, IsKnown},
 	{"concern", func(a, b Problem, _ []impact.Impact) int { return cmp.Compare(a.concern, b.concern) }, ""},
 	{"novelty", func(a, b Problem, _ []impact.Impact) int { return order.TrueFirst(!a.isOld, !b.isOld) }, IsKnown},
 	{"level", func(a, b Problem, _ []impact.Impact) int { return a.Impact.Level.Compare(b.Impact.Level) }, LessImpact},
@@ -65,7 +68,7 @@ func compareProblems(a, b Problem, all []impact.Impact) (int, Precedence) {
 }
 
 var concernPrecedences = map[concern]Precedence{
-	holdsUpWorkloads: IsOfApplication, harmless: IsIdle, ownFault: IsOfApplication, unclassified: IsUnclassified, background: IsKnown,
+	holdsUpWorkloads: IsOfApplication, harmless: IsIdle, ownFault: IsOfApplication, unclassified: IsUnclassified,
 }
 
 // A Precedence says why a problem comes after another.

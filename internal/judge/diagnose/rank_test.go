@@ -16,7 +16,10 @@ var rankingCases = map[string]struct {
 	setBack func(p, other *Problem)
 	want    Precedence
 }{
-	"concern":    {func(p, _ *Problem) { p.Impact.IsOfWorkloads = true }, IsOfApplication},
+	"concern": {func(p, _ *Problem) { p.Impact.IsOfWorkloads = true }, IsOfApplication},
+	"background": {func(p, other *Problem) {
+		p.Impact.IsOfWorkloads, p.Preexisting, other.Impact.Level = true, true, impact.Risk
+	}, IsKnown},
 	"age":        {func(p, other *Problem) { p.Impact.Lasted, other.Impact.Lasted = 90*time.Second, time.Minute }, IsOlder},
 	"novelty":    {func(p, _ *Problem) { p.Preexisting = true }, IsKnown},
 	"level":      {func(p, _ *Problem) { p.Impact.Level = impact.Limited }, LessImpact},
