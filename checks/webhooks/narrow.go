@@ -109,6 +109,10 @@ func (h hook) holdsControlPlane() bool {
 // unbearableWait is the time from which a webhook that hangs makes every other write time out or crawl (heuristic).
 const unbearableWait = 5 * time.Second
 
+// leaseRequestTimeout is the time after which a component gives up the renewal of its Lease, and so ends the webhook's call.
+// Source: half of the renew deadline, in NewFromKubeconfig of k8s.io/client-go/tools/leaderelection/resourcelock.
+const leaseRequestTimeout = 5 * time.Second
+
 // whileHanging returns the narrowing of a webhook whose calls take long. If they run into a long timeout and fail open,
 // the timeout is lowered too, because other requests wait that long for nothing. One that answers in time keeps it.
 func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrowing {
@@ -122,7 +126,11 @@ func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrow
 	ofBackend := slices.DeleteFunc(slices.Concat(configurations(p)...), func(h hook) bool {
 		return answers(h) || !slices.ContainsFunc(hanging, h.sharesBackend)
 	})
-	timesOut := slices.ContainsFunc(ofBackend, func(h hook) bool { return calls.of(h).Opened.Window > 0 && waitsItOut(h) && h.Wait > time.Second })
+	timesOut := slices.ContainsFunc(ofBackend, func(h hook) bool {
+		x := calls.of(h)
+		outlastsLeaseRequests := x.Calls.Window.Mean() > 0.75*leaseRequestTimeout.Seconds()
+		return x.Opened.Window > 0 && h.Wait > time.Second && (waitsItOut(h) || outlastsLeaseRequests)
+	})
 	delayingControlPlane := slices.DeleteFunc(slices.Clone(ofBackend), func(h hook) bool { return h.Closed || !h.holdsControlPlane() })
 	isUnbearable := totalWait(delayingControlPlane) >= unbearableWait
 	return unlessWorking(calls, hanging, func(h hook) narrowing {

@@ -113,9 +113,12 @@ func TestAWebhookThatHangsOnLeasesExemptsTheControlPlane(t *testing.T) {
 	).Replace(string(text))
 	want := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com " +
 		"--set webhooks[name=guard.example.com].timeoutSeconds=1", ""}
-	for _, check := range []*checks.Check{FailOpen, Slow} {
-		if diff := cmp.Diff(want, firstRepair(checktest.Findings(t, input, check)[0])); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", check.ID, diff)
+	mostlyLeases := strings.Replace(input, "} 70.1", "} 38.6", 1) // the calls take 5.5s on average
+	for _, text := range []string{input, mostlyLeases} {
+		for _, check := range []*checks.Check{FailOpen, Slow} {
+			if diff := cmp.Diff(want, firstRepair(checktest.Findings(t, text, check)[0])); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", check.ID, diff)
+			}
 		}
 	}
 }
