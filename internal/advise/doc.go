@@ -50,7 +50,7 @@
 //
 //   - Argo CD with selfHeal, or automated with a commit since its last sync.
 //   - A Flux Kustomization, or a HelmRelease that corrects drift, within spec.interval.
-//   - Argo CD or Flux, if its settings cannot be read.
+//   - Argo CD or Flux, if its settings cannot be read. The label that makes a Kustomization skip an object is offered even then.
 //   - kube-apiserver, for its default APF objects.
 //   - An operator, OLM, Cluster API or the add-on manager.
 //

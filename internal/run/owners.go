@@ -13,8 +13,9 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// ownersTimeout bounds the time that all look-ups of one report spend in requests.
-const ownersTimeout = 5 * time.Second
+// ownersTimeout bounds the time that all look-ups of one report spend in requests. One look-up takes up to seven of them in turn,
+// and matters most while the API server is slow.
+const ownersTimeout = 15 * time.Second
 
 // An ownerTracer looks up the owners of the objects that a report's repairs edit. What it cannot read gives no gap.
 type ownerTracer struct {

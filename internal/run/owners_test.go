@@ -150,12 +150,26 @@ func TestUnreadOwnersAreNamedAndGiveNoUnknown(t *testing.T) {
 	readable, old := recordOwners(t, fluxWebhook(), false)
 	denied, _ := recordOwners(t, fluxWebhook()+kustomizationFile+"gap: forbidden: no\n", true)
 	for reason, rep := range map[string]*report.Report{"this run does not have it": old, "forbidden": denied} {
-		step := firstEdit(t, rep)
-		if !strings.HasSuffix(step.Parts.Source, "could not read Kustomization cd/infra ("+reason+")") || step.Reverts != "Flux may revert this edit" {
-			t.Errorf("got %q and %q", step.Parts.Source, step.Reverts)
+		namesOwner := func(step report.Remedy) bool {
+			return strings.HasSuffix(step.Parts.Source, "could not read Kustomization cd/infra ("+reason+")")
+		}
+		if steps := rep.Problems[0].Steps(); !slices.ContainsFunc(steps, namesOwner) {
+			t.Errorf("%s: got %+v", reason, steps)
 		}
 		if rep.Totals != readable.Totals {
 			t.Errorf("%s: got %+v, want %+v", reason, rep.Totals, readable.Totals)
+		}
+	}
+	if got := firstEdit(t, old).Reverts; got != "Flux may revert this edit" {
+		t.Errorf("got the warning %q", got)
+	}
+}
+
+func TestAnEditIsProtectedFromAKustomizationThatCannotBeRead(t *testing.T) {
+	for _, reason := range []string{"forbidden", "timeout"} {
+		rep, _ := recordOwners(t, fluxWebhook()+kustomizationFile+"gap: "+reason+": no\n", true)
+		if pause := firstEdit(t, rep); !strings.Contains(pause.Command, "reconcile]=disabled") || len(pause.Lift) != 1 {
+			t.Errorf("%s: got %+v", reason, pause)
 		}
 	}
 }

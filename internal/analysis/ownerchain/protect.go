@@ -22,6 +22,11 @@ func (t *tracer) protect(ref ownership.Ref, owner *object) {
 	isKustomization := ref.GroupKind() == ownership.Kustomization
 	switch {
 	case !slices.Contains(PausableKinds, ref.GroupKind()):
+	case isKustomization && t.canBeSkipped() && (t.chain.Fate.Outcome == Reverted || t.chain.Fate.Outcome == Likely):
+		p := newPause(t.ref, t.live)
+		p.Title, p.GivesUp = "make Flux skip "+t.ref.String(), "Flux's updates and pruning of this one object"
+		p.add(set(skipPath, "disabled"), remove(skipPath))
+		t.chain.Pauses = []Pause{p}
 	case t.chain.Fate.Outcome != Reverted:
 		if t.chain.Fate.Outcome == AtRisk && manages(owner, t.ref) {
 			t.noteOwnersInForce(ref, owner)
@@ -29,11 +34,6 @@ func (t *tracer) protect(ref ownership.Ref, owner *object) {
 		if isKustomization && !t.deletes() {
 			t.chain.Paused = append(t.chain.Paused, t.notePauses(t.ref, t.live)...)
 		}
-	case isKustomization && t.canBeSkipped():
-		p := newPause(t.ref, t.live)
-		p.Title, p.GivesUp = "make Flux skip "+t.ref.String(), "Flux's updates and pruning of this one object"
-		p.add(set(skipPath, "disabled"), remove(skipPath))
-		t.chain.Pauses = []Pause{p}
 	default:
 		if t.chain.Pauses, t.chain.NoPause = t.pausesFromTop(ref, owner); t.chain.NoPause != "" {
 			t.chain.Syncing = nil // the next sync would revert the edit too

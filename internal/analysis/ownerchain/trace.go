@@ -2,6 +2,7 @@ package ownerchain
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -117,9 +118,10 @@ func (t *tracer) follow(owner ownership.Owner) (Link, Fate, *object) {
 	if owner.Object.Name == "" {
 		return link, fate, nil
 	}
-	o := t.readOwner(owner.Object)
-	if o == nil {
-		return link, cmp.Or(fate, t.unreadFate(owner)), nil
+	o, err := t.read.object(owner.Object)
+	if err != nil {
+		t.noteUnread(owner.Object, err)
+		return link, cmp.Or(fate, t.unreadFate(owner, err)), nil
 	}
 	link.Object.Namespace = o.GetNamespace()
 	switch {
@@ -138,10 +140,14 @@ func (t *tracer) follow(owner ownership.Owner) (Link, Fate, *object) {
 // readOwner returns an object, or notes why it cannot be read and returns nil.
 func (t *tracer) readOwner(ref ownership.Ref) *object {
 	o, err := t.read.object(ref)
-	if err != nil && t.chain.Unread == "" {
-		t.chain.Unread = ref.String() + " (" + err.Error() + ")"
+	if err != nil {
+		t.noteUnread(ref, err)
 	}
 	return o
+}
+
+func (t *tracer) noteUnread(ref ownership.Ref, err error) {
+	t.chain.Unread = cmp.Or(t.chain.Unread, ref.String()+" ("+err.Error()+")")
 }
 
 // child returns the object that the owner being followed manages.
@@ -177,12 +183,17 @@ func (t *tracer) controllerFate() Fate {
 }
 
 // unreadFate is what the edited object shows by itself, if its owner's settings cannot be read. That is usually nothing.
-func (t *tracer) unreadFate(owner ownership.Owner) Fate {
-	if owner.Object.GroupKind() == ownership.Kustomization && t.isSkipped() {
+// But unlike the other owners, a Kustomization corrects drift with its default settings.
+func (t *tracer) unreadFate(owner ownership.Owner, err error) Fate {
+	isKustomization := owner.Object.GroupKind() == ownership.Kustomization
+	hasFailed := !errors.Is(err, errNotFound) && !errors.Is(err, errNotAsked)
+	switch fate := t.unlessSpared("", "", nil); {
+	case isKustomization && t.isSkipped():
 		return skipped
-	}
-	if fate := t.unlessSpared("", "", nil); fate.Outcome == Kept {
+	case fate.Outcome == Kept:
 		return fate
+	case isKustomization && hasFailed:
+		return usualFates[ownership.Controller]
 	}
 	return Fate{}
 }

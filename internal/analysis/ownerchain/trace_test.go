@@ -140,7 +140,7 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		{"in the inventory", flux(ofKustomization, "", fmt.Sprintf(inventory, "web", commit)), Reverted, "10m"},
 		{"removed from Git", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", commit)), Disowned, "will not revert"},
 		{"outdated inventory", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", "newer")), Reverted, "10m"},
-		{"unreadable settings", flux(ofKustomization, "", "").with(kustomizations, forbidden), "", "may revert this edit. Make the change in " +
+		{"unreadable settings", flux(ofKustomization, "", "").with(kustomizations, forbidden), Likely, "when it next reconciles. Make the change in " +
 			"the source of Kustomization cd/apps: set " + cpuPath + " to 1 in Deployment shop/web. ktriage could not read Kustomization cd/apps (forbidden)"},
 		{"missing repository", flux(ofKustomization, "", "").with(repositories, ""), Reverted, "path ./prod of GitRepository cd/fleet"},
 
