@@ -94,7 +94,8 @@ ends that wait for every ReplicaSet, StatefulSet, DaemonSet and Job whose pods
 were rejected, or that lacks pods despite its status, in all namespaces. It sets
 an annotation on each, and removes it again. It skips a workload if a dry run
 shows that admission would change its spec, because that would start a rollout.
-It does the same for each Terminating namespace whose deletion has failed.
+It does the same for each Terminating namespace whose deletion has failed, and
+for each unbound PersistentVolumeClaim of a pod that has no node.
 
 Exit codes: 0 done, 4 refused or no workload to retry, 64 usage error.`,
 		Example:           "  ktriage fix " + edit.RetryCommand,

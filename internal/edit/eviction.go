@@ -21,7 +21,7 @@ func (e *Eviction) Args() []string {
 // RetryCommand is the subcommand of ktriage fix that makes a [Retry].
 const RetryCommand = "retry-workloads"
 
-// A Retry ends the back-off of the controllers whose pods were rejected.
+// A Retry ends the back-off of the controllers whose pods were rejected, and makes the scheduler try the pods of unbound claims.
 type Retry struct{}
 
 // Args returns the arguments of the command.

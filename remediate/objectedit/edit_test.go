@@ -125,7 +125,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case r.Method == http.MethodDelete && !dry:
 		delete(s.objects, at)
-	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings"}, path.Base(at)),
+	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings", "storageclasses"}, path.Base(at)),
 		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "scanreports", "persistentvolumeclaims", "replicationcontrollers", "namespaces"}, path.Base(at)):
 		var items []document
 		for _, key := range slices.Sorted(maps.Keys(s.objects)) {

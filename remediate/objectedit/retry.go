@@ -25,11 +25,36 @@ import (
 // rejected pod with a back-off of up to 16 minutes, and the deletion of a namespace with one of up to a minute.
 const retryAnnotation = "ktriage.dev/retry"
 
-// A Retry makes the controllers of workloads with rejected pods, and of namespaces whose deletion has failed, try again. It changes no spec.
+// A Retry makes controllers try again: those of workloads with rejected pods, of namespaces whose deletion has failed, and of
+// the claims that pods wait for. It changes no spec.
 type Retry struct {
 	*Cluster
-	paths, names []string
-	namespaces   int // among those
+	objects []retried
+}
+
+// A retried is one object of a retry.
+type retried struct {
+	kind       retryKind
+	path, name string
+}
+
+// A retryKind says what is tried again.
+type retryKind int
+
+const (
+	workloadRetry retryKind = iota
+	namespaceRetry
+	claimRetry
+)
+
+var retryEffects = []string{
+	workloadRetry:  "the workloads' controllers then try at once to create the missing pods; no running pod restarts",
+	namespaceRetry: "the deletion of each Terminating namespace, with all that is in it, then goes on without its wait of up to a minute",
+	claimRetry:     "a claim without a class then gets the default one at once, and the scheduler tries its pods again",
+}
+
+func (r *Retry) has(kind retryKind) bool {
+	return slices.ContainsFunc(r.objects, func(o retried) bool { return o.kind == kind })
 }
 
 // A podCount is what any workload says about the number of its pods.
@@ -127,21 +152,20 @@ func (c *Cluster) PlanRetry(ctx context.Context) (*Retry, error) {
 			if m.DeletionTimestamp != nil || !waits {
 				continue
 			}
-			r.add(ctx, group+"namespaces/"+m.Namespace+"/"+plural+"/"+m.Name, kind+" "+m.Namespace+"/"+m.Name)
+			r.add(ctx, retried{workloadRetry, group + "namespaces/" + m.Namespace + "/" + plural + "/" + m.Name, kind + " " + m.Namespace + "/" + m.Name})
 		}
 	}
 	namespaces, err := listAll[corev1.Namespace](ctx, c.api, "/api/v1/namespaces")
 	if err != nil {
 		c.note("could not list namespaces: %v", err)
 	}
-	workloads := len(r.paths)
 	for _, n := range namespaces {
 		if n.DeletionTimestamp != nil && slices.ContainsFunc(n.Status.Conditions, isFailedDeletion) {
-			r.add(ctx, "/api/v1/namespaces/"+n.Name, "Namespace "+n.Name)
+			r.add(ctx, retried{namespaceRetry, "/api/v1/namespaces/" + n.Name, "Namespace " + n.Name})
 		}
 	}
-	r.namespaces = len(r.paths) - workloads
-	if len(r.paths) == 0 {
+	r.addClaims(ctx)
+	if len(r.objects) == 0 {
 		return nil, fmt.Errorf("found no workload with rejected pods to retry: %w", txn.ErrNoChange)
 	}
 	return r, nil
@@ -152,12 +176,12 @@ func isFailedDeletion(c corev1.NamespaceCondition) bool {
 	return isFailure && c.Status == corev1.ConditionTrue
 }
 
-func (r *Retry) add(ctx context.Context, path, name string) {
-	if err := r.checkSpecStays(ctx, path); err != nil {
-		r.note("%s is left to retry by itself: %v", name, err)
+func (r *Retry) add(ctx context.Context, o retried) {
+	if err := r.checkSpecStays(ctx, o.path); err != nil {
+		r.note("%s is left to retry by itself: %v", o.name, err)
 		return
 	}
-	r.paths, r.names = append(r.paths, path), append(r.names, name)
+	r.objects = append(r.objects, o)
 }
 
 // checkSpecStays makes the patch as a dry run. A mutating webhook or policy that is newer than a workload changes
@@ -179,12 +203,15 @@ func (r *Retry) checkSpecStays(ctx context.Context, path string) error {
 
 // Preview implements [txn.Action].
 func (r *Retry) Preview(ctx context.Context) ([]string, error) {
-	lines := []string{"set and remove the annotation " + retryAnnotation + " on " + checks.List(r.names, 5)}
-	if len(r.paths) > r.namespaces {
-		lines = append(lines, "the workloads' controllers then try at once to create the missing pods; no running pod restarts")
+	var names []string
+	for _, o := range r.objects {
+		names = append(names, o.name)
 	}
-	if r.namespaces > 0 {
-		lines = append(lines, "the deletion of each Terminating namespace, with all that is in it, then goes on without its wait of up to a minute")
+	lines := []string{"set and remove the annotation " + retryAnnotation + " on " + checks.List(names, 5)}
+	for kind, effect := range retryEffects {
+		if r.has(retryKind(kind)) {
+			lines = append(lines, effect)
+		}
 	}
 	return lines, nil
 }
@@ -192,20 +219,24 @@ func (r *Retry) Preview(ctx context.Context) ([]string, error) {
 // Do implements [txn.Action].
 func (r *Retry) Do(ctx context.Context) (string, error) {
 	done := 0
-	for i, path := range r.paths {
-		err := r.checkSpecStays(ctx, path) // a policy may have come while the question waited
+	awaitsClasses := r.has(claimRetry) && r.hasDefaultClass(ctx)
+	for _, o := range r.objects {
+		err := r.checkSpecStays(ctx, o.path) // a policy may have come while the question waited
 		if err == nil {
-			_, err = r.annotate(ctx, path, new(time.Now().UTC().Format(time.RFC3339Nano)))
+			_, err = r.annotate(ctx, o.path, new(time.Now().UTC().Format(time.RFC3339Nano)))
 		}
 		if err == nil {
 			done++
-			_, err = r.annotate(ctx, path, nil)
+			if o.kind == claimRetry && awaitsClasses {
+				awaitsClasses = r.awaitClass(ctx, o.path) // a controller that is down would cost the same wait for each claim
+			}
+			_, err = r.annotate(ctx, o.path, nil)
 		}
 		if err != nil {
-			r.note("%s: %v", r.names[i], err)
+			r.note("%s: %v", o.name, err)
 		}
 	}
-	return fmt.Sprintf("%d of %s asked to retry", done, checks.Count(len(r.paths), "object")), nil
+	return fmt.Sprintf("%d of %s asked to retry", done, checks.Count(len(r.objects), "object")), nil
 }
 
 // annotate removes the annotation if the value is nil.

@@ -1,6 +1,7 @@
 package objectedit
 
 import (
+	"fmt"
 	"net/http"
 	"path"
 	"slices"
@@ -47,5 +48,41 @@ func TestOnlyRejectedWorkloadsWhoseSpecStaysAreRetried(t *testing.T) {
 	s.want(s.runner.Perform(t.Context(), retry), "", "ReplicaSet shop/rejected", "admission would change its spec")
 	if want := []string{"rejected", "rejected", "stale", "stale", "with-event", "with-event", "stuck", "stuck"}; !slices.Equal(patched, want) {
 		t.Errorf("got the patches %q, want %q", patched, want)
+	}
+}
+
+func TestTheSchedulerHearsOfAClaimAgainAfterItHasItsClass(t *testing.T) {
+	const claims, pods = "/api/v1/namespaces/shop/persistentvolumeclaims/", "/api/v1/namespaces/shop/pods/"
+	s := newServer(t)
+	s.put("/apis/storage.k8s.io/v1/storageclasses/fast", parse(t, "{metadata: {annotations: {storageclass.kubernetes.io/is-default-class: 'true'}}}"))
+	for name, claim := range map[string]string{
+		"awaited":      "{spec: {}, status: {phase: Pending}}",
+		"bound":        "{spec: {volumeName: v}, status: {phase: Bound}}",
+		"provisioning": "{metadata: {annotations: {volume.kubernetes.io/selected-node: w1}}, status: {phase: Pending}}",
+	} {
+		s.put(claims+name, parse(t, claim))
+		s.put(pods+name, parse(t, "{spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: "+name+"}}]}}"))
+	}
+	s.put(claims+"unused", parse(t, "{status: {phase: Pending}}"))
+	var writes []string
+	reads := 0
+	s.deny = func(r *http.Request) int {
+		switch claim := s.objects[r.URL.Path]; {
+		case r.Method == http.MethodPatch && !r.URL.Query().Has("dryRun"):
+			writes = append(writes, fmt.Sprint(path.Base(r.URL.Path), " ", claim["spec"]))
+		case r.Method == http.MethodGet && len(writes) == 1 && claim != nil:
+			if reads++; reads == 2 { // the controller takes a moment
+				claim["spec"] = document{"storageClassName": "fast"}
+			}
+		}
+		return 0
+	}
+	retry, err := s.cluster.PlanRetry(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.want(s.runner.Perform(t.Context(), retry), "", "PersistentVolumeClaim shop/awaited")
+	if want := []string{"awaited map[]", "awaited map[storageClassName:fast]"}; !slices.Equal(writes, want) {
+		t.Errorf("got the writes %q, want %q", writes, want)
 	}
 }

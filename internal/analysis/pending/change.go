@@ -205,7 +205,7 @@ func (c Change) remedies() []checks.Remedy {
 		_, isEviction := parts[i].Action.(*edit.Eviction)
 		switch {
 		case i == 0:
-		case isEviction, !c.Cost.NeedsDecision() && c.If+c.Unless == "":
+		case isEviction, edit.OnlyHastens(parts[i].Action), !c.Cost.NeedsDecision() && c.If+c.Unless == "":
 			parts[i].Cost = effect.Harmless
 		case parts[i].Action != nil:
 			parts[i].Cost.Undo = effect.Journal

@@ -100,7 +100,7 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	slices.SortFunc(usable, func(a, b string) int { return cmp.Or(g.likelihood(b)-g.likelihood(a), cmp.Compare(a, b)) })
 	summary := "make StorageClass " + usable[0] + " the default; every claim that names no class then gets it, and keeps it"
 	c := Workload{Kind: "StorageClass", Name: usable[0]}.edits(summary, effect.Cost{Undo: effect.Journal},
-		podedit.Set("metadata.annotations"+podedit.Key(isDefaultClass), `"true"`))
+		podedit.Set("metadata.annotations"+podedit.Key(isDefaultClass), `"true"`)).thenRetryClaims()
 	if len(usable) > 1 { // a guess is no step of a plan
 		c = decide(summary, sh("kubectl annotate storageclass %s %s --overwrite", usable[0], isDefaultClass+"=true")).
 			when("it is the right one of " + checks.List(usable, 4))
@@ -113,6 +113,12 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	}
 	c.Harm = fit.Others
 	return c, true
+}
+
+// thenRetryClaims completes a change that gives claims a class. The scheduler can miss that, and then waits for minutes.
+func (c Change) thenRetryClaims() Change {
+	c.repair = append(c.repair, line{title: "make the scheduler retry the pods that wait for a claim", action: new(edit.Retry)})
+	return c
 }
 
 // likelihood ranks a class as the default. One with bound volumes is known to work, and most in-tree provisioners have been removed.
@@ -207,7 +213,7 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	switch asked := claim.Spec.StorageClassName; {
 	case asked == nil: // which can still be set, once
 		c := claimNamed(namespace, name).edits(fmt.Sprintf("no StorageClass is the default: give %s one (%s), which cannot be changed later", claimNamed(namespace, name), checks.List(dynamic, 3)),
-			effect.Cost{Confined: true}, podedit.Set("spec.storageClassName", podedit.JSON(dynamic[0])))
+			effect.Cost{Confined: true}, podedit.Set("spec.storageClassName", podedit.JSON(dynamic[0]))).thenRetryClaims()
 		c.Harm = fit.NoHarm
 		static := func(v *corev1.PersistentVolume) bool {
 			return v.Spec.StorageClassName == "" && v.Status.Phase != corev1.VolumeBound
