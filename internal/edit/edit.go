@@ -83,7 +83,7 @@ func (o *Object) explicitArgs() []string {
 	if o.Namespace != "" {
 		args = append(args, "-n", o.Namespace)
 	}
-	return appendChanges(args, o.Changes)
+	return appendChanges(args, abbreviateRestrictions(o.Resource, o.Changes))
 }
 
 // An Op is a kind of change, and the flag that asks for it.

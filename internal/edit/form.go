@@ -86,6 +86,7 @@ var changeUsage = map[Op]string{
 	Append:             "add a YAML value to a list: `PATH=VALUE`",
 	RollBack:           "give a Deployment or DaemonSet its previous pod template",
 	ExemptControlPlane: "let Leases and the control plane's status updates bypass the `WEBHOOK`",
+	restrictContainer:  "set the securityContext that the Pod Security level restricted demands of this `CONTAINER`",
 	RemoveLeftover:     "move out this `FILE` of the CNI directory",
 	ReleaseLeaked:      "free the addresses that this `DIRECTORY` of host-local reserves for no pod",
 	Stop:               "stop the service",

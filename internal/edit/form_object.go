@@ -18,7 +18,7 @@ func readObjectName(args []string) (resource, name string, _ error) {
 }
 
 func objectForm(fs *pflag.FlagSet) Reader {
-	given := addChanges(fs, Set, Remove, Append, Delete, RollBack, CopyFrom, ExemptControlPlane)
+	given := addChanges(fs, Set, Remove, Append, Delete, RollBack, CopyFrom, ExemptControlPlane, restrictContainer)
 	return func(args []string, namespace string) (Action, error) {
 		changes := *given
 		resource, name, err := readObjectName(args)
@@ -32,7 +32,7 @@ func objectForm(fs *pflag.FlagSet) Reader {
 		case len(changes) > 1 && slices.ContainsFunc(changes, func(c Change) bool { return c.Op == CopyFrom }):
 			return nil, errors.New("--copy-from cannot be combined with another change")
 		}
-		return &Object{Resource: resource, Namespace: namespace, Name: name, Changes: changes}, nil
+		return &Object{Resource: resource, Namespace: namespace, Name: name, Changes: expandRestrictions(resource, changes)}, nil
 	}
 }
 
