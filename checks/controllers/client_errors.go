@@ -54,8 +54,8 @@ var ClientErrors = &checks.Check{
 		},
 		{Title: "look for an expired client certificate", Command: "{ktriage certs}", Risk: checks.ReadOnly, When: effect.Unauthorized},
 		{
-			Title:   "restart the API server, which restores the default roles and bindings",
-			Command: "{restart kube-apiserver}", Risk: checks.Disruptive, Where: effect.ControlPlaneNode, When: effect.Forbidden,
+			Title: "restore the default roles and bindings", Action: new(edit.RBACDefaults), Risk: checks.Disruptive, When: effect.Forbidden,
+			Cost: effect.Cost{Confined: true, Undo: effect.Journal}, // an API server does the same at each start
 		},
 	},
 	Run: func(p *checks.Pass) {
