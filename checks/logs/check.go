@@ -83,7 +83,7 @@ func run(p *checks.Pass, c *interpret.Check) {
 		attributeDelay(v, all[0])
 		observeRuns(v, t, all[0])
 		noteOthers(v, all)
-		blameCordons(p, v, all[0])
+		blameCordons(p, v, all)
 		if worst = max(worst, v.Status); i == 0 && excess > 0 {
 			unlisted := fmt.Sprintf("%d more objects or components with such errors are not listed", excess)
 			v.Note(checks.NoteCaveat, "%s", unlisted).Saw(logs.Seen, "also", unlisted, "", "")

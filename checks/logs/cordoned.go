@@ -57,9 +57,9 @@ func isPendingRow(e *interpret.Entry) bool {
 
 func hasPendingRows(c *interpret.Check) bool { return slices.ContainsFunc(c.Entries, isPendingRow) }
 
-// blameCordons gives a Pending pod its cause, if the input shows that every node for it is cordoned.
-func blameCordons(p *checks.Pass, v *checks.Verdict, a assessment) {
-	if !isPendingRow(a.Entry) || !a.current() {
+// blameCordons gives Pending pods their cause, if the input shows that every node for them is cordoned.
+func blameCordons(p *checks.Pass, v *checks.Verdict, all []assessment) {
+	if !isPendingRow(all[0].Entry) || !all[0].current() {
 		return
 	}
 	names, _ := checks.One(p, cordons) // without it, the cause stays unknown
@@ -70,6 +70,8 @@ func blameCordons(p *checks.Pass, v *checks.Verdict, a assessment) {
 	if len(names) == 1 {
 		cause = "the pod is Pending, and the only node for it, %s, is cordoned"
 	}
+	waiting, _ := sharingAcross(all[0], all, true)
+	waiting.Cover(v)
 	v.Observation.Says, v.Remedies = condition.NamesCause, nil
 	v.WithDescription(checks.Description{Quotes: v.Quotes}).WithCause(cause, checks.List(names, 3)).OnlyRemedy(checks.Remedy{
 		Title: "uncordon " + checks.List(names, 3) + ", or add a node", Unless: "a drain or other maintenance is under way",

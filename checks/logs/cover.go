@@ -65,15 +65,20 @@ func sharedNode(all []assessment) string {
 
 // sharing counts the objects that have the trouble of one hit.
 func sharing(head assessment, all []assessment) (w impact.Waiters, nodes int) {
+	// Applications that crash in two namespaces have nothing in common. Those that lack the same thing do.
+	kind, blames := head.Condition()
+	spreads := head.Entry.Kind != interpret.Symptom && len(head.Entities) > 0 &&
+		trait.HarmOf(kind) != trait.Namespace && trait.HarmOf(blames) != trait.Namespace
+	return sharingAcross(head, all, spreads)
+}
+
+// sharingAcross is sharing for trouble that spreads across namespaces, or does not.
+func sharingAcross(head assessment, all []assessment, spreads bool) (w impact.Waiters, nodes int) {
 	// The first message may be younger than the trouble, so its age tells only what is chronic.
 	if first := head.hit.First; !first.IsZero() && head.log.At.After(first) && head.hit.Object != "" {
 		w.Lasted = head.log.At.Sub(first).Truncate(24 * time.Hour)
 	}
 	w.Lasted = max(w.Lasted, head.hit.Lasted.Truncate(24*time.Hour))
-	// Applications that crash in two namespaces have nothing in common. Those that lack the same thing do.
-	kind, blames := head.Condition()
-	spreads := head.Entry.Kind != interpret.Symptom && len(head.Entities) > 0 &&
-		trait.HarmOf(kind) != trait.Namespace && trait.HarmOf(blames) != trait.Namespace
 	_, home, _ := objectOf(head.hit)
 	seen := map[[3]string]bool{}
 	for _, a := range all {

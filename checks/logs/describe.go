@@ -23,7 +23,10 @@ const expectedAtStart = "this is expected while a process, pod or node starts"
 // describe reports an assessment in words. Total is its hit, with the lines that are counted together with it.
 func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit) *checks.Verdict {
 	clauses := a.Clauses()
-	cause := withDelay(a.calmed(a.headline(clauses))+a.listed, total)
+	cause := a.calmed(a.headline(clauses)) + a.listed
+	if a.Entry.Slow > 0 || total.Worst >= logs.Delay { // an error's line may also give the time of its request
+		cause = withDelay(cause, total)
+	}
 	subject := a.subjectRef(t)
 	quote := quoteAt(a.log, total.Line, total.Count, cmp.Or(a.Quote, total.Sample))
 	quote.Writer, quote.Paraphrased = a.otherWriter(t, subject), a.Quote == ""

@@ -40,7 +40,7 @@ func report(p *checks.Pass, c *interpret.Check, t collectors.Target, all []asses
 		Saw(logs.Seen, "line", h.Sample, "", "").
 		Number("lines", float64(h.Count)).Number("longest", h.Worst.Seconds()).
 		OnlyRemedy(remedies(a.Match)...)
-	v.Note(checks.NoteReason, "%s", sharedNode(all))
+	v.Note(checks.NoteReason, "%s", cmp.Or(sharedNode(all), nodeAtFault(all)))
 	if kind, _ := a.Condition(); h.Fatal && interpret.Emitter(h.Emitter) == interpret.K3s && kind == condition.WebhookFailing {
 		v.Remedies = slices.Concat(startupDeadlock, v.Remedies)
 	}
@@ -187,6 +187,9 @@ func stopsAllPods(e *interpret.Entry) bool { return e != nil && e.Has(interpret.
 
 // node returns the node that a hit is about, or "".
 func (r reading) node() string {
+	if r.isOfPodsNode() {
+		return r.hit.Node
+	}
 	if r.remote() != "" || r.Entry.Has(interpret.Typed) && (r.hit.Entities["node"] != "" || !interpret.Emitter(r.hit.Emitter).Daemon()) {
 		return cmp.Or(r.hit.Entities["node"], r.log.Node)
 	}
@@ -194,6 +197,19 @@ func (r reading) node() string {
 		return r.log.Node
 	}
 	return cmp.Or(r.log.Node, r.log.Host)
+}
+
+// isOfPodsNode reports whether a pod's Event is about a fault of its node, such as a failing runtime, and that node is known.
+func (r reading) isOfPodsNode() bool {
+	return r.hit.Node != "" && collectors.Component(r.Entry.Check.Component) == collectors.Nodes
+}
+
+// nodeAtFault returns the clause that names the node of the first hit's pod, if the fault is that node's. Otherwise it returns "".
+func nodeAtFault(all []assessment) string {
+	if !all[0].isOfPodsNode() {
+		return ""
+	}
+	return "the pod is on node " + all[0].hit.Node
 }
 
 // failure reports whether a hit shows that something failed: it is a process's exit, an object's status, a command's

@@ -171,6 +171,7 @@ func (e *Evidence) resolveMessages() {
 	slices.SortStableFunc(e.messages, func(a, b message) int { return a.At.Compare(b.At) })
 	e.settle()
 	e.deriveRefusals()
+	nodes := e.nodesOfPods()
 	judged := e.derivePods()
 	awaited := e.awaitedClaims()
 	explained := maps.Clone(judged)         // objects whose events say more than their phase
@@ -210,7 +211,7 @@ func (e *Evidence) resolveMessages() {
 			}
 		}
 		if m.ref.named() && m.ref.kind != "" {
-			l.Object = m.ref.String()
+			l.Object, l.Node = m.ref.String(), nodes[m.ref]
 		}
 		readers[m.file].AddLine(l)
 		hasEvents[m.file] = hasEvents[m.file] || m.Format == logline.Event
@@ -230,6 +231,28 @@ func (e *Evidence) resolveMessages() {
 		e.logs = append(e.logs, logs.Log{Name: e.statusFiles[sort], Lines: e.statusCount[sort], Emitters: []string{string(sort)}})
 	}
 	e.messages, e.repaired = nil, nil
+}
+
+// nodesOfPods returns the node of each pod that has not started, by its row or object, or else by the scheduler's latest Event.
+func (e *Evidence) nodesOfPods() map[objectRef]string {
+	nodes := map[objectRef]string{}
+	for _, m := range e.messages {
+		if m.Reason != "Scheduled" || m.ref.kind != podKind {
+			continue
+		}
+		if assigned := assignedNode().FindStringSubmatch(m.Text); assigned != nil {
+			nodes[m.ref] = clip(assigned[3])
+		}
+	}
+	for _, o := range e.held("v1", "Pod") {
+		if o.packed != nil { // it has started
+			continue
+		}
+		if node := o.Object.(*corev1.Pod).Spec.NodeName; node != "" && node != unknownNode {
+			nodes[podRef(o)] = node
+		}
+	}
+	return nodes
 }
 
 // operatorEvent reports whether an Event has the reason with which OpenShift's operators announce a change of their status.

@@ -95,6 +95,7 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 			d := m.Describe(l)
 			h.Diagnosis, h.Quote, h.Entities = d.Diagnosis, d.Quote, d.Entities
 			h.Sample, h.Line, h.Object, h.Worst = sample(l), l.Number, strings.Clone(l.Object), took
+			h.Node = l.Node
 		}
 		if l.State != nil && (h.Count == 0 || l.State.Lasted < h.Lasted) {
 			h.Lasted = l.State.Lasted

@@ -92,6 +92,7 @@ type Hit struct {
 	Host      string            `json:"host,omitempty"`    // that its lines name
 	Run       *Run              `json:"run,omitempty"`     // of its process, if the log has several
 	Object    string            `json:"object,omitempty"`  // of an Event or a status condition
+	Node      string            `json:"node,omitempty"`    // of that object, if it is a pod and files show that
 	Line      int               `json:"line,omitempty"`    // the number of Sample in its file
 	Follows   string            `json:"follows,omitempty"` // the check that explains the same lines better
 	Fatal     bool              `json:"fatal,omitempty"`

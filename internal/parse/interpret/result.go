@@ -114,7 +114,7 @@ func (m Match) Remedies() []Remedy {
 		// The server is up and has said why, so the check's questions to it do not apply.
 		rest := slices.DeleteFunc(slices.Clone(m.Entry.Check.Remedies), func(r Remedy) bool { return r.Risk == ReadOnly && r.Where == "" })
 		all = slices.Concat(m.Error.Remedies, m.Entry.Remedies, rest)
-	case m.Entry.Kind == Symptom:
+	case m.Entry.Kind == Symptom, m.Error.Condition == condition.NetworkBlocked: // the operation's steps would ask a server that was never reached
 		all = slices.Concat(m.Error.Remedies, all)
 	default:
 		// An operation knows whose certificate or file it is, and a generic command does not.

@@ -66,6 +66,7 @@ type Line struct {
 
 	// Of an Event or a Status.
 	Object string // "pod/namespace/name" or "node/name"; empty if unknown
+	Node   string // of its pod, if the evidence shows that
 	Reason string
 	Count  int       // how often an Event occurred; 0 means once
 	Since  time.Time // when it first occurred; zero if unknown
