@@ -6,12 +6,20 @@ type Cost struct {
 	Confined bool
 	// Undo says how the change is taken back. It is empty if it cannot be.
 	Undo Undo
+	// UndoCommand is the command in Undo, if it has one. [Cost.UndoneBy] sets both.
+	UndoCommand string
 	// Restarts names what works now and restarts, such as "3 running replicas".
 	Restarts string
 	// NamesRestart says that the title already asks for that restart, so that a report need not repeat it.
 	NamesRestart bool
 	// GivesUp names the data or the guarantee that is lost, such as "the Guaranteed QoS class".
 	GivesUp string
+}
+
+// UndoneBy returns the cost with a command that takes the change back.
+func (c Cost) UndoneBy(command string) Cost {
+	c.Undo, c.UndoCommand = Undo("run "+command), command
+	return c
 }
 
 // An Undo is an imperative clause, or one of the constants.

@@ -177,7 +177,7 @@ func (t Taker) Remedy(node string) checks.Remedy {
 		// The name is tested, because another process may have the PID by then.
 		r.Title = fmt.Sprintf("pause the process %s with PID %d; before it continues, give it another disk or an I/O limit", t.process, t.user.PID)
 		r.Command = fmt.Sprintf("grep -qx %s /proc/%d/comm && kill -STOP %[2]d", t.process, t.user.PID)
-		r.Cost = effect.Cost{GivesUp: "that process's work until it continues", Undo: effect.Undo(fmt.Sprint("run kill -CONT ", t.user.PID))}
+		r.Cost = effect.Cost{GivesUp: "that process's work until it continues"}.UndoneBy(fmt.Sprint("kill -CONT ", t.user.PID))
 	case t.Unit() == "":
 	case t.resource == Network, program.MustKeepRunning(t.Unit(), t.user.Name):
 		r.Title = "stop {unit} or slow it down"
@@ -196,7 +196,7 @@ func (t Taker) Remedy(node string) checks.Remedy {
 	case t.user.Starter == host.ByHand: // a stop would delete the unit
 		r.Title, r.Command = "pause {unit}; before it continues, give it another disk or an I/O limit", "systemctl kill --signal=STOP {unit}"
 		r.Equivalent = t.edit(edit.Change{Op: edit.Pause})
-		r.Cost = effect.Cost{GivesUp: "this service's work until it continues", Undo: effect.Undo("run systemctl kill --signal=CONT " + t.Unit())}
+		r.Cost = effect.Cost{GivesUp: "this service's work until it continues"}.UndoneBy("systemctl kill --signal=CONT " + t.Unit())
 	default:
 		r.Title, r.Command = "stop {unit}; before it runs again, give it another disk or an I/O limit", "systemctl stop {unit}"
 		r.Equivalent = t.edit(edit.Change{Op: edit.Stop})

@@ -25,6 +25,6 @@ func (a *addon) address(svc *corev1.Service) {
 	d.repair = []checks.Remedy{{
 		Title: "replace the Service with one that has the address " + r.Left, Unless: "you have given the kubelets the new address", Risk: checks.Disruptive,
 		Command: fmt.Sprintf("kubectl -n kube-system get service %s -o yaml | tee dns-service.yaml | sed 's/ %s$/ %s/' | kubectl replace --force -f -", command.Quote(svc.Name), r.IP, r.Left),
-		Cost:    effect.Cost{Undo: "run kubectl replace --force -f dns-service.yaml"},
+		Cost:    effect.Cost{}.UndoneBy("kubectl replace --force -f dns-service.yaml"),
 	}}
 }

@@ -116,7 +116,7 @@ func (m routeMap) acceptSteps(blocks map[string][]connection.Block, ranges ...ne
 			Title:   "insert an ACCEPT rule for these connections above the blocking rule; the new rule is not saved across reboots",
 			Command: do, Where: effect.Node, On: node, Then: len(steps) > 0, Risk: checks.Disruptive,
 			Unless: "the firewall is meant to block these connections",
-			Cost:   effect.Cost{Undo: effect.Undo("run " + undo), GivesUp: "the firewall's protection against these connections"},
+			Cost:   effect.Cost{GivesUp: "the firewall's protection against these connections"}.UndoneBy(undo),
 		})
 	}
 	return steps

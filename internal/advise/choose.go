@@ -105,7 +105,7 @@ func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advi
 		end = []advice.Step{verify}
 	}
 	if len(repairs) > 0 && c.Certainty != Symptom {
-		looks = slices.DeleteFunc(looks, func(look advice.Step) bool { return opens(repairs[0][0], look) })
+		looks = slices.DeleteFunc(looks, func(look advice.Step) bool { return opens(repairs[0][0], look) || listsAllWarnings(look) })
 	}
 	if c.Seen == nil {
 		return looks, repairs, end
@@ -156,6 +156,12 @@ func isByHand(repair, other advice.Step) bool {
 func opens(repair, look advice.Step) bool {
 	opened, got := repair.Line.Kubectl, look.Line.Kubectl
 	return opened.Verb == command.Edit && got.Verb == command.Get && opened.Object == got.Object
+}
+
+// listsAllWarnings reports whether a look lists all warning Events of the cluster. That helps to find a cause, but not to repair a known one.
+func listsAllWarnings(look advice.Step) bool {
+	k := look.Line.Kubectl
+	return k.Verb == command.Get && k.Object == command.Object{Resource: "events"} && k.FieldSelector == "type=Warning"
 }
 
 // subject names what a look shows, so that two ways to read one log count once.

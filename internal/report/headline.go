@@ -68,6 +68,9 @@ func headline(t collectors.Target, d checks.Description, summary string) string 
 	} else {
 		s = join(subjectBefore(cause, t, d.Subject), cause)
 	}
+	if store := entity.Of(t).Scope; t.Component == collectors.Etcd && d.Subject.Program == condition.Etcd && store != "" && !mentions(s, store) {
+		s += " (in the separate etcd for " + store + ")"
+	}
 	if instance := instanceName(t); d.Subject.Node == "" && !strings.Contains(s, instance) {
 		s += " (seen by " + ProcessName(t) + ")"
 	}

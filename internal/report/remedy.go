@@ -42,6 +42,8 @@ type Remedy struct {
 	Restarts string      `json:"restarts,omitempty"`
 	GivesUp  string      `json:"givesUp,omitempty"`
 	Undo     effect.Undo `json:"undo,omitempty"`
+	// UndoCommand is the command in Undo, if it has one. It runs in the same place as Command.
+	UndoCommand string `json:"undoCommand,omitempty"`
 	// Reverts says that the object's owner reverts the edit by itself, or may, such as "Flux reverts this edit within 10m".
 	// It is empty if the edit lasts.
 	Reverts string `json:"reverts,omitempty"`
@@ -64,7 +66,7 @@ func NewRemedy(s advice.Step) Remedy {
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: string(s.Recipe), Role: s.Role,
 		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
-		Reverts: s.Reverts, Lift: slices.Clone(s.Lift), Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
+		UndoCommand: s.Cost.UndoCommand, Reverts: s.Reverts, Lift: slices.Clone(s.Lift), Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
 	}
 	if s.Place.OnNode() {
 		if r.Place = s.Place.Kind; len(r.Nodes) == 1 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -195,11 +196,19 @@ func (p Problem) causeRows() []Row {
 	}
 	for _, o := range p.Origins {
 		namesFile := func(edit origin.Origin) bool { return isEdit(edit) && mentions(edit.Summary, o.Name) }
-		if o.Kind != origin.File || !slices.ContainsFunc(p.Origins, namesFile) {
+		isToldByOther := (o.Kind == origin.File && slices.ContainsFunc(p.Origins, namesFile)) ||
+			slices.ContainsFunc(p.Origins, func(other origin.Origin) bool { return isCreatedFor(other, o) })
+		if !isToldByOther {
 			rows = append(rows, Row{Label: originLabel(o), Text: o.Summary})
 		}
 	}
 	return rows
+}
+
+// isCreatedFor reports whether an object names another one, and was created together with it, as a policy's binding usually is.
+func isCreatedFor(o, named origin.Origin) bool {
+	areCreated := o.Action == origin.Created && named.Action == origin.Created && o.Manager == named.Manager
+	return areCreated && o.Kind != named.Kind && named.Effect == "" && mentions(o.Effect, named.Name) && o.Time.Sub(named.Time).Abs() <= time.Second
 }
 
 // isEdit reports whether an origin is a setting of an instance that was just changed.

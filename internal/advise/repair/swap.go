@@ -31,7 +31,7 @@ func SwapOn(f checks.Finding, node string) []checks.Remedy {
 		On:      node,
 		Risk:    checks.Disruptive,
 		Effect:  effect.StartPods,
-		Cost:    effect.Cost{Undo: "run systemctl unmask swap.target and swapon -a", GivesUp: "the memory that swap provides"},
+		Cost:    effect.Cost{GivesUp: "the memory that swap provides"}.UndoneBy("systemctl unmask swap.target && swapon -a"),
 	}
 	return []checks.Remedy{tolerate, turnOff}
 }

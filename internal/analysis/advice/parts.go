@@ -23,14 +23,18 @@ type Parts struct {
 	Source string `json:"source,omitempty"`
 	// Confined says that the step touches only what is already broken.
 	Confined bool `json:"confined,omitempty"`
+	// Rerun says that the step only repeats the diagnosis with more data. Decides says that the right repair depends on its result.
+	Rerun   bool `json:"rerun,omitempty"`
+	Decides bool `json:"decides,omitempty"`
 }
 
 // Parts returns the clauses of the step.
 func (s Step) Parts() Parts {
+	isRerun := s.Role == checks.Inspect && s.Line.Diagnosis != nil
 	return Parts{
 		Action: s.What, Where: s.where(),
 		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
-		Confined: s.Cost.Confined, NamesRestart: s.Cost.NamesRestart,
+		Confined: s.Cost.Confined, NamesRestart: s.Cost.NamesRestart, Rerun: isRerun, Decides: isRerun && s.Purpose != "",
 	}
 }
 

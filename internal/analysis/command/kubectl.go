@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,7 +31,8 @@ type Kubectl struct {
 	// Fields says that it prints only chosen fields, and Status that those are of the object's status.
 	Fields, Status bool
 	// Searches says that a field selector or grep picks among the objects.
-	Searches bool
+	Searches      bool
+	FieldSelector string
 }
 
 // Shows reports whether the call prints the object.
@@ -72,7 +74,7 @@ func kubectlOf(line string) (k Kubectl) {
 		case word == "-l":
 			k.Selector = value
 		case strings.HasPrefix(word, "--field-selector"):
-			k.Searches = true
+			k.Searches, k.FieldSelector = true, cmp.Or(value, strings.TrimPrefix(word, "--field-selector="))
 		case word == "-o" && strings.Contains(value, "="), word == "-L", strings.HasPrefix(word, "--show-"):
 			k.Fields, k.Status = true, strings.HasPrefix(value, "jsonpath={.status")
 		case !strings.HasPrefix(word, "-"):

@@ -190,12 +190,12 @@ func (c *cycle) topologySpread(n *nodeInfo, r *result) {
 		if r.full {
 			f := x.facts(domain)
 			f.Skew = skew
-			least := fmt.Sprintf("%s has the fewest, %d", f.LeastValue, f.Least)
+			least := fmt.Sprintf("%s has %d", f.LeastValue, f.Least)
 			if x.tooFewDomain {
 				least = fmt.Sprintf("there are %d domains, fewer than minDomains %d, so the global minimum is 0", f.Domains, x.minDomains)
 			}
 			r.fail(Failure{Plugin: PodTopologySpread, Reason: spreadBroken, Preemptible: true, Spread: f,
-				Detail: fmt.Sprintf("%s=%s has %d matching pods, %s: with the pod the skew would be %d, of at most %d", x.key, domain, f.Matching, least, skew, x.maxSkew)})
+				Detail: fmt.Sprintf("%s=%s has %d of the matching pods, and %s, so one more would make the skew %d (maxSkew is %d)", x.key, domain, f.Matching, least, skew, x.maxSkew)})
 		}
 	}
 }

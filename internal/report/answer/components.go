@@ -142,8 +142,7 @@ func withOutage(r *report.Report, rows []Component) []Component {
 		return rows
 	}
 	p := r.Problems[i]
-	state := "critical: " + strings.ReplaceAll(string(p.Condition), "-", " ")
-	return append(rows, Component{Name: string(p.Target.Component), State: state, Status: checks.Critical})
+	return append(rows, Component{Name: string(p.Target.Component), State: stateWith(p.Condition), Status: checks.Critical})
 }
 
 // state gives a component one state. It is ok only if every known instance answered, and every check of the component
@@ -258,7 +257,7 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 	const past = "had a fault that has ended"
 	for _, p := range r.Problems {
 		switch {
-		case !isProcessOf(p.Subject, component):
+		case !isProcessOf(p.Subject, component), slices.Contains(ofObjects, p.Condition):
 		case p.CauseEnded:
 			state = past
 		default:
@@ -268,11 +267,12 @@ func partInProblems(r *report.Report, component collectors.Component) (state str
 	for _, f := range r.Findings {
 		isOwn := !profiles[component].worksOnObjects || slices.Contains(ownSubjects, f.Subject.Kind)
 		switch {
-		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component):
+		case !f.Status.Bad() || !isOwn || !slices.Contains(f.CountsFor(), component), slices.Contains(ofObjects, conditionOf(r, f)):
 		case slices.ContainsFunc(r.Problems, func(p report.Problem) bool { return p.CauseEnded && p.Check == f.Check && p.Target.Is(f.Target) }):
 			state = past
 		case f.Explained, len(f.Affects) > 1 && f.Subject.Kind == c.RefFile: // a file between two components, such as a client certificate
-			state = cmp.Or(state, stateWith(conditionOf(r, f)))
+			kind := conditionOf(r, f)
+			state = cmp.Or(state, sufferedStates[kind], stateWith(kind))
 		default:
 			return stateWith(conditionOf(r, f))
 		}
@@ -297,18 +297,33 @@ func conditionOf(r *report.Report, f report.Finding) c.Kind {
 var otherStates = map[c.Kind]string{
 	c.Hazard: "has a risky setting or version", c.ConfigChanged: "has a changed setting", c.ObjectMissing: "lacks an object that it needs",
 	c.CertExpired: "has an expired certificate", c.CertUntrusted: "has an untrusted certificate", c.TLSFailing: "TLS handshakes fail",
-	c.DBLarge: "large database", c.DBGrowing: "growing database", c.VotersEven: "has an even number of voters",
+	c.DBLarge: "stores much data", c.DBGrowing: "its database grows", c.VotersEven: "has an even number of voters",
 	c.RunawayWriter: "a client keeps writing", c.WriteFlood: "flooded with writes", c.AuditFailing: "cannot write its audit log",
 	c.RequestsRejected: "its requests are rejected", c.LeaseRequestsFail: "cannot renew its Lease", c.LeaseNotRenewed: "does not renew its Lease",
 	c.LeaseRenewalSlow: "renews its Lease slowly", c.LeaseLost: "has lost its Lease", c.StorageSlow: "waits for etcd", c.APINotReady: "not ready",
-	c.WorkloadUnavailable: "some of its workloads lack pods", c.QuotaExceeded: "a quota rejects some of its pods", c.ConfigInvalid: "has an invalid setting",
+	c.ConfigInvalid: "has an invalid setting", c.ManifestInvalid: "has no valid manifest", c.ManifestDuplicate: "has two manifests",
+	c.PermissionDenied: "is denied access to a file", c.CertNameMismatch: "its certificate lacks a name", c.ProcessDown: "has exited",
+	c.APIStalled: "stalls at times", c.StageSlow: "slow", c.AuthzWebhookSlow: "waits for its authorization webhook",
+	c.RequestsQueued: "queues requests", c.WatchCacheLagging: "its watch cache lags", c.WatchLeak: "a client leaks watches",
+	c.APIUnreachable: "cannot reach the API server", c.KubeletUnreachable: "cannot reach a kubelet", c.AdmissionDenied: "its requests are rejected",
+	c.CompactionStalled: "is not being compacted", c.EtcdRequestsFail: "fails requests", c.RequestTooLarge: "rejects large requests",
+	c.LearnerStuck: "a learner is not promoted", c.MemberStalled: "a member stalls", c.MembershipMismatch: "has a wrong member list",
+	c.SplitBrain: "its instances see different data", c.LoadBalancerFailing: "the load balancer fails",
 	// As symptoms, these do not show that the disk or the network is at fault.
 	c.WALFsyncSlow: "slow", c.BackendCommitSlow: "slow", c.DiskSlow: "slow", c.PeerLatencyHigh: "slow",
 }
 
+// ofObjects are conditions that a component's checks report about the objects that it works on. The component itself is in order.
+var ofObjects = []c.Kind{c.WorkloadUnavailable, c.QuotaExceeded, c.NodesSilent, c.PodsEvicted}
+
+// sufferedStates are for a component that meets a fault which may be its peer's.
+var sufferedStates = map[c.Kind]string{
+	c.CertExpired: "a connection has an expired certificate", c.CertUntrusted: "a connection has an untrusted certificate",
+}
+
 // stateWith words a condition as the state of a component.
 func stateWith(kind c.Kind) string {
-	return cmp.Or(otherStates[kind], faults[kind], strings.ReplaceAll(string(kind), "-", " "), "has a problem")
+	return cmp.Or(otherStates[kind], faults[kind], "has a problem")
 }
 
 // ownSubjects are the parts of a component, as opposed to the objects that it works on.

@@ -78,7 +78,7 @@ func (w writer) changes() {
 	case len(changes) == 0:
 		w.add(Changed, Line{Text: "No setting was seen to change " + since + ".", Priority: report.Detail})
 	case w.depth < Verbose && !slices.ContainsFunc(changes, w.mayMatter):
-		w.say(Changed, "add -v to see "+checks.Count(len(changes), "change")+" "+since)
+		w.add(Changed, Line{Text: "Add -v to see " + checks.Count(len(changes), "change") + " " + since + ".", Priority: report.Detail})
 	default:
 		w.add(Changed, Line{Text: layout.Capitalize(since) + ":", Priority: report.Context})
 		relevant := slices.DeleteFunc(slices.Clone(changes), func(c healthy.Change) bool { return !w.mayMatter(c) })
@@ -91,13 +91,21 @@ func (w writer) changes() {
 }
 
 // mayMatter reports whether a change is worth listing. Once the cause of a problem is known, a change of an API object
-// matters only if the problem names that object. A setting of the control plane can affect anything.
+// matters only if the problem names that object. A setting of the control plane can affect anything, so it matters
+// unless another change is the confirmed cause. The default screen lists the changes only for its first problem.
 func (w writer) mayMatter(c healthy.Change) bool {
-	object := origin.OfChange(c)
-	return w.depth == Verbose || slices.ContainsFunc(w.r.Problems, func(p report.Problem) bool {
+	object, problems := origin.OfChange(c), w.r.Problems
+	if w.depth == Brief {
+		problems = problems[:min(1, len(problems))]
+	}
+	return w.depth == Verbose || slices.ContainsFunc(problems, func(p report.Problem) bool {
 		isObject := c.Aspect == ""
-		if !isObject || p.Confidence == diagnose.SymptomOnly {
+		isTraced := p.Confidence == diagnose.Confirmed && slices.ContainsFunc(p.Origins, func(o origin.Origin) bool { return !o.Time.IsZero() })
+		switch {
+		case p.Confidence == diagnose.SymptomOnly, !isObject && !isTraced:
 			return true
+		case !isObject:
+			return string(p.Subject.Program) == c.Kind || slices.ContainsFunc(p.Origins, func(o origin.Origin) bool { return o.Instance == c.Subject() || o.Name == c.Aspect })
 		}
 		text := p.Target.Name + " " + p.Subject.String() + " " + p.Summary
 		for _, s := range p.Symptoms {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -68,16 +69,20 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 			s.Rows.say(Time, delay(*b)+":")
 		case b.Find(budget.Fsync).Seconds > b.Seconds/4: // the wait can exceed the p99 of one fsync
 			s.Rows.say(Time, "a request can wait for several fsyncs, and takes "+checks.Seconds(b.Seconds)+" on average:")
+		case p.Condition == condition.WALFsyncSlow && b.Find(budget.Commit).Seconds > b.Seconds/4:
+			s.Rows.say(Time, "the slow disk also delays backend commits. The average of "+checks.Seconds(b.Seconds)+" is made up of:")
 		default:
 			s.Rows.say(Time, "the average of "+checks.Seconds(b.Seconds)+" is made up of:")
 		}
 		s.Rows.add(Time, stages(p)...)
 	}
 	s.Rows.addSteps(p, depth)
+	if depth == Brief {
+		s.Rows.shortenEdits(p.Steps())
+	}
+	s.Rows.separateRerun(p)
 	if depth > Brief {
 		s.Rows.addDetails(p, depth)
-	} else {
-		s.Rows.shortenEdits(p.Steps())
 	}
 	return s
 }

@@ -2,10 +2,12 @@ package answer
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -15,6 +17,7 @@ import (
 func Steps(p report.Problem) Rows {
 	rows := Rows{}
 	rows.addSteps(p, Full)
+	rows.separateRerun(p)
 	return rows
 }
 
@@ -32,7 +35,10 @@ func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	}
 	var lines []Line
 	for i, step := range steps {
-		line := OfStep(step)
+		if step.UndoCommand != "" { // within a sentence it would be wrapped, and would come before the repair
+			step.Undo = effect.Needless
+		}
+		line := OfStep(withoutRepetition(step, steps[:i]))
 		if len(steps) > 1 {
 			line.Number = i + 1
 		}
@@ -45,7 +51,7 @@ func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	} else if p.FixCommand != "" {
 		lines = append(lines, Line{Text: "ktriage can apply this, and then say whether the problem is gone:", Command: p.FixCommand})
 	}
-	rows.add(topic, lines...)
+	rows.add(topic, append(lines, undoLines(steps)...)...)
 	if p.NoRepair != "" {
 		rows.say(topic, "ktriage offers no repair, because "+p.NoRepair)
 	}
@@ -55,6 +61,51 @@ func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	if slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.Assumes != "" }) {
 		rows.say(topic, report.Assumption)
 	}
+}
+
+// withoutRepetition leaves out the note on an owner that an earlier step has. A step that repeats the one before it on
+// another node also loses its conditions and side effects.
+func withoutRepetition(step report.Remedy, earlier []report.Remedy) report.Remedy {
+	if step.Parts == nil || len(earlier) == 0 {
+		return step
+	}
+	parts, last := *step.Parts, earlier[len(earlier)-1]
+	if slices.ContainsFunc(earlier, func(s report.Remedy) bool { return s.Parts != nil && s.Parts.Source == parts.Source }) {
+		parts.Source = ""
+	}
+	if step.Then && last.Parts != nil && step.GivesUp != "" && step.GivesUp == last.GivesUp && step.Restarts == "" {
+		elsewhere := *last.Parts
+		if elsewhere.Where = step.Parts.Where; elsewhere == *step.Parts {
+			parts, step.GivesUp = advice.Parts{Action: "do the same", Where: parts.Where, Confined: true}, ""
+		}
+	}
+	step.Parts = &parts
+	return step
+}
+
+// undoLines has each command that takes some of the steps back.
+func undoLines(steps []report.Remedy) (lines []Line) {
+	numbers := map[string][]string{}
+	for i, step := range steps {
+		if step.UndoCommand == "" {
+			continue
+		}
+		if numbers[step.UndoCommand] == nil {
+			lines = append(lines, Line{Command: step.UndoCommand})
+		}
+		numbers[step.UndoCommand] = append(numbers[step.UndoCommand], strconv.Itoa(i+1))
+	}
+	for i, line := range lines {
+		switch of := numbers[line.Command]; {
+		case len(steps) == 1:
+			lines[i].Text = "To undo it:"
+		case len(of) == 1:
+			lines[i].Text = "To undo step " + of[0] + ", in the same place:"
+		default:
+			lines[i].Text = "To undo steps " + phrase.And(of) + ", in the same places:"
+		}
+	}
+	return lines
 }
 
 // verifyLine leaves out the title of the usual verification, for which the label says enough.
