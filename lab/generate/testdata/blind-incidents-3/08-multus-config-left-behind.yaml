@@ -17,27 +17,27 @@ run:
       mkdir -p /etc/cni/net.d/multus.d
       printf 'apiVersion: v1\nkind: Config\n' >/etc/cni/net.d/multus.d/multus.kubeconfig
       jq '{cniVersion: .cniVersion, name: "multus-cni-network", type: "multus", kubeconfig: "/etc/cni/net.d/multus.d/multus.kubeconfig", delegates: [.]}' \
-        /etc/cni/net.d/10-lab.conflist >/etc/cni/multus.new
-      chmod 600 /etc/cni/multus.new
-      mv /etc/cni/multus.new /etc/cni/net.d/00-multus.conf
+        /etc/cni/net.d/10-lab.conflist >/etc/cni/net.d/00-multus.conf.new
+      chmod 600 /etc/cni/net.d/00-multus.conf.new
+      mv /etc/cni/net.d/00-multus.conf.new /etc/cni/net.d/00-multus.conf
   - node: cp-1
     script: |
       [ "$EXTENT" = several ] || exit 0
       mkdir -p /etc/cni/net.d/multus.d
       printf 'apiVersion: v1\nkind: Config\n' >/etc/cni/net.d/multus.d/multus.kubeconfig
       jq '{cniVersion: .cniVersion, name: "multus-cni-network", type: "multus", kubeconfig: "/etc/cni/net.d/multus.d/multus.kubeconfig", delegates: [.]}' \
-        /etc/cni/net.d/10-lab.conflist >/etc/cni/multus.new
-      chmod 600 /etc/cni/multus.new
-      mv /etc/cni/multus.new /etc/cni/net.d/00-multus.conf
+        /etc/cni/net.d/10-lab.conflist >/etc/cni/net.d/00-multus.conf.new
+      chmod 600 /etc/cni/net.d/00-multus.conf.new
+      mv /etc/cni/net.d/00-multus.conf.new /etc/cni/net.d/00-multus.conf
   - node: cp-3
     script: |
       [ "$EXTENT" = several ] || exit 0
       mkdir -p /etc/cni/net.d/multus.d
       printf 'apiVersion: v1\nkind: Config\n' >/etc/cni/net.d/multus.d/multus.kubeconfig
       jq '{cniVersion: .cniVersion, name: "multus-cni-network", type: "multus", kubeconfig: "/etc/cni/net.d/multus.d/multus.kubeconfig", delegates: [.]}' \
-        /etc/cni/net.d/10-lab.conflist >/etc/cni/multus.new
-      chmod 600 /etc/cni/multus.new
-      mv /etc/cni/multus.new /etc/cni/net.d/00-multus.conf
+        /etc/cni/net.d/10-lab.conflist >/etc/cni/net.d/00-multus.conf.new
+      chmod 600 /etc/cni/net.d/00-multus.conf.new
+      mv /etc/cni/net.d/00-multus.conf.new /etc/cni/net.d/00-multus.conf
 mayRemove: [multus]
 undo:
   - node: all
