@@ -43,6 +43,8 @@ func readCalls(p *checks.Pass) calls {
 			s.Denied.Lifetime += t.Denied.Lifetime
 			s.Opened.Window += t.Opened.Window
 			s.Opened.Lifetime += t.Opened.Lifetime
+			s.Allowed.Window += t.Allowed.Window
+			s.Ended.Window += t.Ended.Window
 			s.Calls = s.Calls.Add(t.Calls)
 			out.by[k] = s
 		}

@@ -109,10 +109,6 @@ func (h hook) holdsControlPlane() bool {
 // unbearableWait is the time from which a webhook that hangs makes every other write time out or crawl (heuristic).
 const unbearableWait = 5 * time.Second
 
-// leaseRequestTimeout is the time after which a component gives up the renewal of its Lease, and so ends the webhook's call.
-// Source: half of the renew deadline, in NewFromKubeconfig of k8s.io/client-go/tools/leaderelection/resourcelock.
-const leaseRequestTimeout = 5 * time.Second
-
 // whileHanging returns the narrowing of a webhook whose calls take long. If they run into a long timeout and fail open,
 // the timeout is lowered too, because other requests wait that long for nothing. One that answers in time keeps it.
 func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrowing {
@@ -128,8 +124,9 @@ func whileHanging(p *checks.Pass, calls calls, hanging []hook) func(hook) narrow
 	})
 	timesOut := slices.ContainsFunc(ofBackend, func(h hook) bool {
 		x := calls.of(h)
-		outlastsLeaseRequests := x.Calls.Window.Mean() > 0.75*leaseRequestTimeout.Seconds()
-		return x.Opened.Window > 0 && h.Wait > time.Second && (waitsItOut(h) || outlastsLeaseRequests)
+		// The mean can be far below the timeout, because a request for a Lease gives up after 5s.
+		neverAnswers := x.Ended.Window > 0 && x.Allowed.Window+x.Denied.Window == 0
+		return x.Opened.Window > 0 && h.Wait > time.Second && (waitsItOut(h) || neverAnswers)
 	})
 	delayingControlPlane := slices.DeleteFunc(slices.Clone(ofBackend), func(h hook) bool { return h.Closed || !h.holdsControlPlane() })
 	isUnbearable := totalWait(delayingControlPlane) >= unbearableWait

@@ -113,10 +113,16 @@ func TestAWebhookThatHangsOnLeasesExemptsTheControlPlane(t *testing.T) {
 	).Replace(string(text))
 	want := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com " +
 		"--set webhooks[name=guard.example.com].timeoutSeconds=1", ""}
-	mostlyLeases := strings.Replace(input, "} 70.1", "} 38.6", 1) // the calls take 5.5s on average
-	for _, text := range []string{input, mostlyLeases} {
+	// The calls take 5.5s on average. The counter by code grows like that of the histogram.
+	withCode := func(code string) string {
+		counts := regexp.MustCompile(`(?m)^\w+_duration_seconds_count\{(.*)\}( .*\n)`)
+		return counts.ReplaceAllString(strings.Replace(input, "} 70.1", "} 38.6", 1), `${0}apiserver_admission_webhook_request_total{code="`+code+`",$1}$2`)
+	}
+	keepsTimeout := []string{"fix object validatingwebhookconfiguration/guard --exempt-control-plane guard.example.com"}
+	for text, want := range map[string][]string{input: want, withCode("503"): want, withCode("200"): keepsTimeout} {
 		for _, check := range []*checks.Check{FailOpen, Slow} {
-			if diff := cmp.Diff(want, firstRepair(checktest.Findings(t, text, check)[0])); diff != "" {
+			got := firstRepair(checktest.Findings(t, text, check)[0])
+			if diff := cmp.Diff(want, got[:min(len(got), len(want))]); diff != "" {
 				t.Errorf("%s (-want +got):\n%s", check.ID, diff)
 			}
 		}

@@ -18,6 +18,8 @@ type HookTraffic struct {
 	Internal metrics.Growth  // requests refused because its answer was of no use
 	Denied   metrics.Growth  // requests that the webhook refused itself
 	Opened   metrics.Growth  // requests let through although it could not be called
+	Allowed  metrics.Growth  // requests that the webhook allowed itself
+	Ended    metrics.Growth  // all calls; like Allowed, it is zero in a capture of an earlier release
 	Calls    metrics.Latency // how long calls took, those that failed included
 }
 
@@ -31,6 +33,7 @@ type HookTraffics struct {
 const (
 	hookDuration  = "apiserver_admission_webhook_admission_duration_seconds"
 	hookRejection = "apiserver_admission_webhook_rejection_count"
+	hookRequests  = "apiserver_admission_webhook_request_total"
 	hookOpen      = "apiserver_admission_webhook_fail_open_count"
 )
 
@@ -62,6 +65,16 @@ var HookCalls = windowFact("apiserver.webhook-calls", "admission webhook results
 			t.Opened = g
 			out.By[k] = t
 		}
+		for k, g := range metrics.Growths(w, hookRequests, func(x metrics.Series) (Hook, bool) { return hookOf(x), x.Get("code") == "200" }) {
+			t := out.By[k]
+			t.Allowed = g
+			out.By[k] = t
+		}
+		for k, g := range metrics.Growths(w, hookRequests, hook) {
+			t := out.By[k]
+			t.Ended = g
+			out.By[k] = t
+		}
 		for k, l := range metrics.Latencies(w, hookDuration, hook) {
 			t := out.By[k]
 			t.Calls = l
@@ -70,6 +83,7 @@ var HookCalls = windowFact("apiserver.webhook-calls", "admission webhook results
 		return out, nil
 	},
 	metrics.Select{Name: hookRejection, By: []string{"name", "type", "error_type"}},
+	metrics.Select{Name: hookRequests, By: []string{"name", "type", "code"}},
 	metrics.Select{Name: hookOpen, By: []string{"name", "type"}},
 	metrics.Select{Name: hookDuration, By: []string{"name", "type"}})
 
