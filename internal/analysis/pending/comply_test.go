@@ -36,14 +36,14 @@ func TestAWorkloadCompliesBeforeThePolicyIsLifted(t *testing.T) {
 	}{
 		{
 			name: "the restricted level", message: restricted, second: relax,
-			first: "allowPrivilegeEscalation=false capabilities.drop=[ALL] runAsNonRoot=true seccompProfile.type=RuntimeDefault",
+			first: "--restrict app",
 		},
 		{
 			name: "privileges", second: relax, first: "--remove spec.template.spec.hostPID securityContext.privileged",
 			message: baseline + `host namespaces (hostPID=true), privileged (container "app" must not set securityContext.privileged=true)`,
 		},
-		{name: "a second attempt", message: restricted, wasRolledBack: true, second: relax, first: "runAsNonRoot=true runAsUser=65532"},
-		{name: "a second attempt with a user", message: restricted, wasRolledBack: true, user: 999, second: relax, first: "runAsNonRoot=true"},
+		{name: "a second attempt", message: restricted, wasRolledBack: true, second: relax, first: "--restrict app runAsUser=65532"},
+		{name: "a second attempt with a user", message: restricted, wasRolledBack: true, user: 999, second: relax, first: "--restrict app"},
 		{name: "a hostPath", message: baseline + `hostPath volumes (volume "data")`, first: "kubectl edit", second: relax},
 		{name: "a truncated list", message: restricted[:len(restricted)-9], first: "kubectl edit", second: relax},
 		{name: "an injected container", message: strings.ReplaceAll(restricted, `"app"`, `"proxy"`), first: "kubectl edit", second: relax},

@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -245,6 +246,10 @@ func (r refusal) advise(x *Group, in Input, alike []refusal) []Change {
 		relax := relaxPodSecurity(s.ns, level, alike)
 		if !slices.ContainsFunc(alike, func(o refusal) bool { return !o.isNodeAgent() }) { // none of them can comply
 			out[0] = decide("move " + s.holder() + " to a namespace that admits node agents, such as kube-system").unless("its privileges are not intended")
+			if s.ns == metav1.NamespaceSystem {
+				out[0] = decide("move " + s.holder() + " to a namespace of its own that admits node agents").
+					unless("it belongs in kube-system, as kube-proxy and network plugins do")
+			}
 		}
 		return append(out, relax)
 	case controllers.ByWebhookCall:

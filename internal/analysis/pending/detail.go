@@ -32,6 +32,12 @@ func (g *grouper) detail(x *Group) {
 			parts = append(parts, s)
 		}
 	}
+	s := subjectOf(x.pod)
+	if s.pod = g.pods[x.pod.ID()]; s.pod != nil && x.Turn == Unschedulable {
+		if old := g.oldPodInTheWay(*x, s); old != nil {
+			parts = slices.Insert(parts[:min(1, len(parts))], 0, "the rollout of "+s.workload().String()+" is blocked by its own old pod "+old.Name)
+		}
+	}
 	x.Detail = strings.Join(parts, "; ")
 	if cordoned := onlyCordoned(x.Verdict.Groups); len(cordoned) > 0 && !slices.Contains(cordoned, n.Nodes[0]) {
 		x.Detail = "only a cordon keeps the pod off " + checks.List(cordoned, 3) + phrase.Prefixed(". Elsewhere, ", x.Detail)

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/model/fit"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // siblings are the running pods of one workload.
@@ -78,6 +79,17 @@ func (s subject) scaleDown() []Change {
 
 // surge returns the change for a rolling update whose new pod needs the place of an old one.
 func (g *grouper) surge(x Group, s subject) []Change {
+	old := g.oldPodInTheWay(x, s)
+	if old == nil {
+		return nil
+	}
+	c := s.replaceInPlace("")
+	c.Node = old.Spec.NodeName
+	return []Change{c}
+}
+
+// oldPodInTheWay returns the pod of an earlier revision whose place the example needs, or nil.
+func (g *grouper) oldPodInTheWay(x Group, s subject) *corev1.Pod {
 	if (s.owner.Kind != "Deployment" && s.owner.Kind != "DaemonSet") || len(x.Verdict.Blocked) > 0 {
 		return nil
 	}
@@ -93,9 +105,7 @@ func (g *grouper) surge(x Group, s subject) []Change {
 		for _, node := range candidates.Nodes[:min(len(candidates.Nodes), maxNodes)] {
 			for _, r := range g.model.Residents(node) {
 				if isOld(r.Pod()) && g.model.FitsInstead(s.pod, r) {
-					c := s.replaceInPlace("the rollout is blocked by its own old pod " + r.Pod().Name)
-					c.Node = node
-					return []Change{c}
+					return r.Pod()
 				}
 			}
 		}
@@ -110,7 +120,7 @@ func (s subject) replaceInPlace(reason string) Change {
 		strategy = "spec.updateStrategy.rollingUpdate"
 	}
 	settings := podedit.JSON(map[string]int{"maxSurge": 0, "maxUnavailable": 1})
-	c := s.workload().edits("let "+s.holder()+" stop an old pod before it starts a new one; "+reason,
+	c := s.workload().edits("let "+s.holder()+" stop an old pod before it starts a new one"+phrase.Prefixed("; ", reason),
 		effect.Cost{Undo: effect.Journal, GivesUp: "one available replica during each rollout"}, podedit.Set(strategy, settings))
 	c.Harm, c.target, c.keepsRollout, c.rollsInPlace = fit.Disrupts, s.target(true), true, true
 	if s.siblings.running == 1 {

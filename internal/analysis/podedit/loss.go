@@ -23,9 +23,6 @@ func GivesUp(pod *corev1.Pod, e fit.Edit) string {
 	case fit.OwnSpread:
 		return "the scheduler's default spread"
 	case fit.RelaxSpread:
-		if e.TaintsPolicy != "" || e.AffinityPolicy != "" { // the pods stay spread over the nodes that they can use
-			return ""
-		}
 		return "the even spread over " + e.Of
 	case fit.RelaxAffinity:
 		if e.Of == "nodeAffinity" {

@@ -212,7 +212,7 @@ func TestSteps(t *testing.T) {
 			"values of pool are green", "and labels pool=blue", true},
 		{"a rollout waits for its own host port",
 			scene{}.node("w1", "", "").runs("web-old-1", "w1", "", port).waits("web-new-1", "", port),
-			"is taken by shop/web-old-1", `{"maxSurge":0,"maxUnavailable":1}`, true},
+			"the rollout of Deployment shop/web is blocked by its own old pod web-old-1", `{"maxSurge":0,"maxUnavailable":1}`, true},
 		{"and has another replica",
 			scene{}.workers().runs("web-old-1", "w1", "", port).runs("web-old-2", "w2", "", port).waits("web-new-1", "", port),
 			"is taken by shop/web-old-1", "restarts 2 running replicas; you lose one available replica", true},
