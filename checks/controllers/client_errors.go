@@ -55,7 +55,7 @@ var ClientErrors = &checks.Check{
 		{Title: "look for an expired client certificate", Command: "{ktriage certs}", Risk: checks.ReadOnly, When: effect.Unauthorized},
 		{
 			Title: "restore the default roles and bindings", Action: new(edit.RBACDefaults), Risk: checks.Disruptive, When: effect.Forbidden,
-			Cost: effect.Cost{Confined: true, Undo: effect.Journal}, // an API server does the same at each start
+			Unless: "a default role or binding was removed on purpose", Cost: effect.Cost{Undo: effect.Journal},
 		},
 	},
 	Run: func(p *checks.Pass) {

@@ -230,7 +230,7 @@ func (r *Retry) Do(ctx context.Context) (string, error) {
 			if o.kind == claimRetry && awaitsClasses {
 				awaitsClasses = r.awaitClass(ctx, o.path) // a controller that is down would cost the same wait for each claim
 			}
-			_, err = r.annotate(ctx, o.path, nil)
+			_, err = r.annotate(context.WithoutCancel(ctx), o.path, nil) // the request has its own timeout
 		}
 		if err != nil {
 			r.note("%s: %v", o.name, err)

@@ -114,13 +114,17 @@ func (m Match) Remedies() []Remedy {
 		// The server is up and has said why, so the check's questions to it do not apply.
 		rest := slices.DeleteFunc(slices.Clone(m.Entry.Check.Remedies), func(r Remedy) bool { return r.Risk == ReadOnly && r.Where == "" })
 		all = slices.Concat(m.Error.Remedies, m.Entry.Remedies, rest)
-	case m.Entry.Kind == Symptom, m.Error.Condition == condition.NetworkBlocked: // the operation's steps would ask a server that was never reached
+	case m.Entry.Kind == Symptom:
 		all = slices.Concat(m.Error.Remedies, all)
 	default:
 		// An operation knows whose certificate or file it is, and a generic command does not.
-		all = append(all, slices.DeleteFunc(slices.Clone(m.Error.Remedies), func(r Remedy) bool {
-			return r.Risk != ReadOnly && r.Command != ""
-		})...)
+		ofError := slices.DeleteFunc(slices.Clone(m.Error.Remedies), func(r Remedy) bool { return r.Risk != ReadOnly && r.Command != "" })
+		// The steps of the operation look for a cause, which such an error has named.
+		if slices.Contains([]condition.Kind{condition.NetworkBlocked, condition.DiskFailing, condition.DiskFull}, m.Error.Condition) {
+			all = slices.Concat(ofError, all)
+		} else {
+			all = append(all, ofError...)
+		}
 	}
 	var out []Remedy
 	for _, risk := range []Risk{ReadOnly, Safe, Disruptive, Dangerous} {

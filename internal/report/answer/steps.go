@@ -63,7 +63,7 @@ func (rows Rows) addSteps(p report.Problem, depth Depth) {
 	}
 }
 
-// withoutRepetition leaves out the note on an owner that an earlier step has. A step that repeats the one before it on
+// withoutRepetition shortens the note on an owner that an earlier step has to its warning. A step that repeats the one before it on
 // another node also loses its conditions and side effects.
 func withoutRepetition(step report.Remedy, earlier []report.Remedy) report.Remedy {
 	if step.Parts == nil || len(earlier) == 0 {
@@ -71,7 +71,7 @@ func withoutRepetition(step report.Remedy, earlier []report.Remedy) report.Remed
 	}
 	parts, last := *step.Parts, earlier[len(earlier)-1]
 	if slices.ContainsFunc(earlier, func(s report.Remedy) bool { return s.Parts != nil && s.Parts.Source == parts.Source }) {
-		parts.Source = ""
+		parts.Source = step.Reverts
 	}
 	if step.Then && last.Parts != nil && step.GivesUp != "" && step.GivesUp == last.GivesUp && step.Restarts == "" {
 		elsewhere := *last.Parts

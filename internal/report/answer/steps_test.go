@@ -24,7 +24,7 @@ func TestTheRowsOfSteps(t *testing.T) {
 		}
 	}
 	owned := repair(advice.Parts{Action: "edit it", Source: "Flux owns it"})
-	owned.Alternative = true
+	owned.Alternative, owned.Reverts = true, "Flux reverts this edit"
 	for name, tt := range map[string]struct {
 		confidence diagnose.Confidence
 		steps      []report.Remedy
@@ -51,7 +51,7 @@ func TestTheRowsOfSteps(t *testing.T) {
 		},
 		"an owner is named once": {
 			diagnose.Confirmed, []report.Remedy{repair(advice.Parts{Action: "change the source", Source: "Flux owns it"}), owned},
-			[]string{"fix 1 Change the source. Flux owns it.", "fix 2 Or edit it."},
+			[]string{"fix 1 Change the source. Flux owns it.", "fix 2 Or edit it. Flux reverts this edit."},
 		},
 	} {
 		var got []string
