@@ -78,11 +78,11 @@ func (r Ref) String() string {
 	return r.onNode(r.Kind.plural())
 }
 
-// unnamedNode stands for a node that the input does not name.
-const unnamedNode = "NODE"
+// UnnamedNode stands for a node that the input does not name.
+const UnnamedNode = "NODE"
 
 func (r Ref) onNode(name string) string {
-	if name == "" || r.Node == "" || r.Node == unnamedNode {
+	if name == "" || r.Node == "" || r.Node == UnnamedNode {
 		return cmp.Or(name, r.Node)
 	}
 	return name + " on " + r.Node

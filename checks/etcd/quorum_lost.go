@@ -96,7 +96,7 @@ func quorumLost(p *checks.Pass) {
 		return
 	}
 	if members, _ := checks.One(p, etcd.Members); v.Status.Bad() && len(q.Answer) > 0 {
-		v.OnlyRemedy(survivor.Remedies(quorumLostRemedies, q.Answer, newestMember(p, members, q.Answer).Node)...)
+		v.OnlyRemedy(survivor.Remedies(quorumLostRemedies, q.Answer, newestMember(p, members, q.Answer).Node, survivor.Snapshot)...)
 	}
 	v.Record(etcd.Votes, checks.Measurement{
 		Field: "voters that answer", Value: checks.CountOf(len(q.Answer)), Limit: checks.CountOf(q.Need()), Floor: true, Source: quorumSource,

@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/command"
-	"github.com/ktriage/ktriage/internal/edit"
 )
 
 //go:embed etcd_no_leader.md
@@ -69,27 +68,19 @@ func lookingAtLostPeer(peers []host.Peer) []checks.Remedy {
 // etcd cannot remove a member without quorum, so the way around the added one is a restore of the present data. started are
 // the names of the members that have that data.
 func awaitedMember(started []string) []checks.Remedy {
-	const cannotStart, file = "the added member cannot be started", "/root/etcd-current.db"
-	isOdd := func(name string) bool { return !command.Usable(name) || command.Quote(name) != name }
-	members := ""
-	if !slices.ContainsFunc(started, isOdd) {
-		members = " --members " + strings.Join(started, ",")
+	remedies := []checks.Remedy{{
+		Title: "start etcd on the added member with --initial-cluster-state=existing, which brings quorum back; " +
+			"no data is lost, so do not go back to an older snapshot",
+		Risk: checks.Disruptive,
+	}}
+	if restore, ok := survivor.Command(started, survivor.Copy); ok {
+		remedies = append(remedies, checks.Remedy{
+			Title:   "save this member's data, and print the commands that restore it without the added member",
+			If:      "the added member cannot be started",
+			Command: restore, Then: true, Risk: checks.Safe, Where: effect.Node,
+		})
 	}
-	return []checks.Remedy{
-		{
-			Title: "start etcd on the added member with --initial-cluster-state=existing, which brings quorum back; " +
-				"no data is lost, so do not go back to an older snapshot",
-			Risk: checks.Disruptive,
-		},
-		{
-			Title: "save this member's data, which works without quorum", If: cannotStart, Then: true,
-			Action: command.RecipeWith(edit.SaveSnapshot, edit.RecipeOptions{File: file}), Risk: checks.Safe, Where: effect.Node, Cost: effect.Harmless,
-		},
-		{
-			Title: "print the commands that restore that data without the added member", If: cannotStart, Then: true,
-			Command: "{ktriage etcd restore-runbook " + file + members + "}", Risk: checks.Safe, Where: effect.Node, Effect: effect.Restore,
-		},
-	}
+	return remedies
 }
 
 func etcdNoLeader(p *checks.Pass) {
@@ -132,7 +123,7 @@ func etcdNoLeader(p *checks.Pass) {
 				if onlyUnstarted {
 					v.OnlyRemedy(awaitedMember(started)...)
 				} else {
-					v.OnlyRemedy(survivor.Remedies(lookingAtLostPeer(peers), started, n.Name)...)
+					v.OnlyRemedy(survivor.Remedies(lookingAtLostPeer(peers), started, n.Name, survivor.Copy)...)
 				}
 			}
 		case e.Status != 200:

@@ -123,8 +123,9 @@ func TestAnUnstartedVoterIsNoReasonToRestore(t *testing.T) {
 		replies := health + "-- get host:/peers --\n" + `[{"name":"` + name + `","addr":"10.0.0.2:2380","failed":"no answer"}]` + "\n"
 		f := checktest.Findings(t, "base: node\n"+replies, EtcdNoLeader)[0]
 		starts := remedyWith(t, EtcdNoLeader, replies, "--initial-cluster-state=existing").Title != ""
-		restoresOwnData := remedyWith(t, EtcdNoLeader, replies, "{restore-survivor cp-1}").Title != ""
-		if restoresOwnData != restores || starts == restores {
+		// The member may have started without quorum, and then serves no snapshot.
+		ownData := remedyWith(t, EtcdNoLeader, replies, "{restore-survivor-file cp-1}")
+		if ownData.Title == "" || ownData.Then == restores || starts == restores {
 			t.Errorf("peer %q: got %+v", name, f.Remedies)
 		}
 	}

@@ -94,7 +94,7 @@ func failingToStart(p *checks.Pass) bool {
 	}
 	cause, message := head.Stall()
 	who, age := checks.Count(head.Pods, "pod"), ""
-	if head.Node() != "" {
+	if head.Node() != "" && head.Node() != condition.UnnamedNode {
 		who += " on " + head.Node()
 	}
 	switch name := podName(head.Example); {

@@ -29,7 +29,11 @@ func (e *Evidence) settle() {
 		operation string
 	}
 	succeeded := map[attempt]time.Time{}
+	completed := map[objectRef]bool{} // the families of the pods whose Job has completed
 	for _, m := range e.messages {
+		if m.ref.kind == "job" && m.Reason == "Completed" {
+			completed[objectRef{podKind, m.ref.namespace, m.ref.name}] = true
+		}
 		if operation, ok := outcome(m.Reason); ok && m.Format == logline.Event {
 			succeeded[attempt{m.ref, operation}] = m.At
 		}
@@ -54,6 +58,8 @@ func (e *Evidence) settle() {
 			m.Holds = now != healthy || m.ref.kind == nodeKind
 		case now == gone, now == unknownHealth && !exists(m.ref, m.file):
 			m.Repair = "its object no longer exists"
+		case completed[m.ref.family()]:
+			m.Repair = "its Job has completed"
 		case now == healthy && !m.recurs(e.At):
 			m.Repair = "its object is healthy now"
 		case stage == pending && now > pending,

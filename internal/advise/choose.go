@@ -57,6 +57,11 @@ func (c Choice) Steps() []advice.Step {
 		return slices.Concat(repairs[i], alternative(repairs[0]), end)
 	}
 	best := repairs[0]
+	// If the best repair has a condition, the second is for the case that it does not hold.
+	hasOtherCondition := func(repair []advice.Step) bool { return !slices.Equal(repair[0].Needs, best[0].Needs) }
+	if i := slices.IndexFunc(repairs, hasOtherCondition); best[0].Conditional() && i > 1 {
+		repairs[1], repairs[i] = repairs[i], repairs[1]
+	}
 	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
 	case c.Certainty >= Likely && len(repairs) > 1 && !advice.StartsWithCommand(best) && isSecondChoice(repairs[1][0]):

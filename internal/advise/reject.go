@@ -116,7 +116,7 @@ func (p planner) rejectGuess(r *ranking) {
 	}
 }
 
-// rejectReopening rejects the revert of a cordon or a taint while the program that has closed the node is at work.
+// rejectReopening rejects the revert of a cordon or a taint while the program that has cordoned or tainted the node is at work.
 func (p planner) rejectReopening(r *ranking) {
 	held := sync.OnceValue(func() map[string]placement.Hold {
 		world, _ := placement.Seen.One(p.run.Snapshot)

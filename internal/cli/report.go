@@ -50,9 +50,9 @@ could not be delivered is sent by the next run.
 
 With --contexts, each context gets its own directory below --dir.
 
-Exit codes: 0 checked and delivered, 2 a problem is critical, 3 the cluster could
-not be checked, 5 a delivery failed, 64 usage error. 5 takes precedence. With
---fail-on never, a problem does not change the exit code.`,
+Exit codes: 0 checked and delivered, 2 a problem is critical, 3 the cluster
+could not be checked, 5 a delivery failed, 64 usage error. 5 takes precedence.
+With --fail-on never, a problem does not change the exit code.`,
 		Example: `  ktriage report --dir /var/lib/ktriage --keep 200
   ktriage report --to-configmap ktriage/report --events
   KTRIAGE_WEBHOOK_URL=https://… ktriage report --dir /var/lib/ktriage`,

@@ -79,6 +79,9 @@ func headline(t collectors.Target, d checks.Description, summary string) string 
 
 // subjectBefore returns the part of a subject's name that the cause lacks.
 func subjectBefore(cause string, t collectors.Target, ref condition.Ref) string {
+	if ref.Node == condition.UnnamedNode {
+		ref.Node = ""
+	}
 	if isKindOfObject(ref) && (mentions(cause, strings.ToLower(ref.String())) || mentions(cause, strings.ToLower(string(ref.Kind)))) {
 		return ""
 	}
@@ -143,7 +146,9 @@ func saysLess(ref condition.Ref, t collectors.Target) bool {
 
 // refName adds the node to the name of a pod. It puts a word before a name that could otherwise get a capital.
 func refName(ref condition.Ref) string {
-	switch {
+	switch program, isUnnamed := strings.CutSuffix(ref.Name, "-"+condition.UnnamedNode); {
+	case ref.Kind == condition.RefPod && isUnnamed:
+		return "the " + program + " pod"
 	case ref.Kind == condition.RefPod && ref.Name != "" && !strings.HasSuffix(ref.Name, ref.Node):
 		return ref.String() + " on " + ref.Node
 	case ref.Kind == condition.RefProcess && ref.Program == condition.Runtime:

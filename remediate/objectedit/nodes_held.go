@@ -16,7 +16,7 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// checkNotHeld refuses an edit that reopens a node while the program that has closed it may be running.
+// checkNotHeld refuses an edit that reopens a node while the program that has cordoned or tainted it may be running.
 func (a api) checkNotHeld(ctx context.Context, now, next document) error {
 	var node, edited corev1.Node
 	if err := errors.Join(convert(now, &node), convert(next, &edited)); err != nil {
@@ -31,10 +31,10 @@ func (a api) checkNotHeld(ctx context.Context, now, next document) error {
 	}
 	world, err := a.surroundingsOf(ctx, &node)
 	if err != nil {
-		return fmt.Errorf("cannot tell whether a running program has closed it: %w", err)
+		return fmt.Errorf("cannot tell whether a running program has cordoned or tainted it: %w", err)
 	}
 	if hold, isHeld := world.HeldNodes()[node.Name]; isHeld {
-		refusal := fmt.Errorf("%s has closed it for its %s, and may still be at work", hold.Name, hold.Purpose)
+		refusal := fmt.Errorf("%s has cordoned or tainted it for its %s, and may still be at work", hold.Name, hold.Purpose)
 		return usererr.Hint(refusal, "wait for that program; to override it, stop it and use kubectl")
 	}
 	return nil

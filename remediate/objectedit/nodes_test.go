@@ -40,11 +40,11 @@ func TestANodeStaysClosedWhileItsCloserRuns(t *testing.T) {
 		refusal               string
 	}{
 		"a person has cordoned it":        {manager: "kubectl", pod: "name: kured-x7k2p"},
-		"kured runs":                      {manager: "kured", pod: "name: kured-x7k2p", budgets: blocking, age: time.Hour, refusal: "kured has closed it for its reboot"},
-		"kured may have ordered a reboot": {manager: "kured", pod: "name: web", budgets: "{}", refusal: "kured has closed it"},
+		"kured runs":                      {manager: "kured", pod: "name: kured-x7k2p", budgets: blocking, age: time.Hour, refusal: "kured has cordoned or tainted it for its reboot"},
+		"kured may have ordered a reboot": {manager: "kured", pod: "name: web", budgets: "{}", refusal: "kured has cordoned or tainted it"},
 		"kured went during its drain":     {manager: "kured", pod: "name: web", budgets: blocking},
 		"the budgets cannot be listed":    {manager: "kured", pod: "name: web", refusal: "cannot tell"},
-		"the Job of an upgrade runs":      {manager: "kubectl", pod: "name: apply, labels: {upgrade.cattle.io/node: a}", refusal: "system-upgrade-controller has closed it"},
+		"the Job of an upgrade runs":      {manager: "kubectl", pod: "name: apply, labels: {upgrade.cattle.io/node: a}", refusal: "system-upgrade-controller has cordoned or tainted it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(t)

@@ -8,7 +8,8 @@ import (
 
 // effects holds the words that have an effect on every distribution. Its keys are those of a dictionary.
 var effects = map[string]effect.Kind{
-	"restore-etcd": effect.Restore, "restore-runbook": effect.Restore, "restore-survivor": effect.Restore, "restore-alone": effect.Restore,
+	"restore-etcd": effect.Restore, "restore-runbook": effect.Restore, "restore-alone": effect.Restore,
+	"restore-survivor": effect.Restore, "restore-survivor-file": effect.Restore,
 	"replace-member": effect.RebuildMember, "remove-corrupt-member": effect.RebuildMember,
 	"kubeadm-manifest": effect.RegenerateManifest, "kubeadm-manifest etcd": effect.BootstrapEtcd,
 	"flags": effect.EditManifest, "flags etcd": effect.RestartMember, "restart etcd": effect.RestartMember,

@@ -107,7 +107,7 @@ func (e nodeEditor) reopen(proved fit.Edit, isDeliberate bool) (c Change) {
 		c = e.untaint("", *proved.Taint, name).unless(meantToRepel)
 	}
 	if isDeliberate {
-		return c.when("node " + name + " was not closed on purpose, although it seems so")
+		return c.when("node " + name + " was not cordoned or tainted on purpose, although it seems so")
 	}
 	return c
 }
@@ -124,7 +124,7 @@ func (c Change) unlessClosedApart() Change {
 	if c.Unless != "" {
 		c.Unless += ", or "
 	}
-	c.Unless += "one of these nodes was closed for a reason of its own"
+	c.Unless += "one of these nodes must stay out of service for another reason"
 	return c
 }
 
@@ -141,7 +141,7 @@ func (e nodeEditor) await(names []string) (Change, bool) {
 		return Change{}, false
 	}
 	name, hold := names[i], e.held[names[i]]
-	summary := fmt.Sprintf("wait for %s to finish the %s of node %s, and do not reopen the node", hold.Name, hold.Purpose, name)
+	summary := fmt.Sprintf("wait for %s to finish the %s of node %s, and leave its cordon and taints in place", hold.Name, hold.Purpose, name)
 	switch {
 	case hold.Budget != "":
 		summary += "; PodDisruptionBudget " + hold.Budget + " blocks the drain, so add a node for its pods, or relax it"

@@ -63,7 +63,7 @@ var Vocabulary = over(containersIn(System), Words{
 	// etcd-data is the folder of etcd's data, or of what stands in its place.
 	"etcd-data": "/var/lib/etcd",
 	// restore-etcd is a distribution's own restore command. recoveryWords defines the others.
-	"restore-etcd": "", "restore-runbook": "", "restore-survivor": "", "restore-alone": "",
+	"restore-etcd": "", "restore-runbook": "", "restore-survivor": "", "restore-survivor-file": "", "restore-alone": "",
 	"replace-member": "", "remove-corrupt-member": "", "stop-member": "", "rejoin-guide": "",
 	// flag-files are the files and directories in which a flag may be set.
 	"flag-files": "/etc/kubernetes/manifests /var/lib/kubelet/kubeadm-flags.env " +

@@ -17,6 +17,9 @@ func (p *Profile) recoveryWords(s Situation) Words {
 		// It restores the members {1} from the data of the one on this node.
 		"restore-survivor": "{ktriage fix etcd-snapshot --file /root/etcd-current.db} && " +
 			"{ktriage etcd restore-runbook /root/etcd-current.db --members {1}}",
+		// The same for a member that may have started without quorum. It serves no snapshot, but does not write either.
+		"restore-survivor-file": "cp --backup=numbered {etcd-data}/member/snap/db /root/etcd-current.db && " +
+			"cmp {etcd-data}/member/snap/db /root/etcd-current.db && {ktriage etcd restore-runbook /root/etcd-current.db --members {1}}",
 	}
 }
 

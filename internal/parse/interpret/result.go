@@ -120,11 +120,20 @@ func (m Match) Remedies() []Remedy {
 		// An operation knows whose certificate or file it is, and a generic command does not.
 		ofError := slices.DeleteFunc(slices.Clone(m.Error.Remedies), func(r Remedy) bool { return r.Risk != ReadOnly && r.Command != "" })
 		// The steps of the operation look for a cause, which such an error has named.
-		if slices.Contains([]condition.Kind{condition.NetworkBlocked, condition.DiskFailing, condition.DiskFull}, m.Error.Condition) {
+		namesCause := slices.Contains([]condition.Kind{condition.NetworkBlocked, condition.DiskFailing, condition.DiskFull}, m.Error.Condition) ||
+			(m.Error.Level == condition.NamesCause && m.Error.Condition == condition.ConfigInvalid)
+		if namesCause {
 			all = slices.Concat(ofError, all)
 		} else {
 			all = append(all, ofError...)
 		}
+	}
+	// The check's read-only steps are for its messages that leave the cause open. A run of ktriage may still find an exact repair.
+	if m.hasOwnRepair() {
+		all = slices.DeleteFunc(slices.Clone(all), func(r Remedy) bool {
+			runsKtriage := strings.HasPrefix(r.Command, "{ktriage ")
+			return r.Risk == ReadOnly && !runsKtriage && slices.Contains(m.Entry.Check.Remedies, r) && !slices.Contains(m.Entry.Remedies, r)
+		})
 	}
 	var out []Remedy
 	for _, risk := range []Risk{ReadOnly, Safe, Disruptive, Dangerous} {
@@ -137,6 +146,18 @@ func (m Match) Remedies() []Remedy {
 	// What applies only without a quorum is the last resort, however harmless its command.
 	gone := func(r Remedy) bool { return r.When == effect.QuorumGone }
 	return slices.Concat(slices.DeleteFunc(slices.Clone(out), gone), slices.DeleteFunc(out, func(r Remedy) bool { return !gone(r) }))
+}
+
+// hasOwnRepair reports whether the message points to its cause, and has a repair that the check's other messages lack.
+func (m Match) hasOwnRepair() bool {
+	repairs := func(e *Entry) bool {
+		return e != nil && e.Kind != Operation && e.Level >= condition.Suggests && slices.ContainsFunc(e.Remedies, func(r Remedy) bool {
+			_, isUsable := r.Fill(m.Entities)
+			isForSomeMessages := e != m.Entry || len(e.Check.Entries) > 1 || r.For != ""
+			return r.Risk == Disruptive && isUsable && isForSomeMessages && m.fits(r)
+		})
+	}
+	return repairs(m.Entry) || repairs(m.Error)
 }
 
 func (m Match) fits(r Remedy) bool {

@@ -158,6 +158,7 @@ func Of(r *report.Report, depth Depth) Answer {
 	w.namespace()
 	w.changes()
 	w.past()
+	w.otherErrors()
 	w.errorsInFiles()
 	w.waiting()
 	w.young()

@@ -127,7 +127,10 @@ func functionRows(r *report.Report) (rows []Component) {
 			continue
 		}
 		row := Component{Name: part.name, State: part.impaired, Status: r.Problems[cause].Status}
-		if r.Functions[i].State == function.Fails {
+		switch {
+		case part.function == function.Services && r.Problems[cause].Condition == c.AdmissionDenied:
+			row.State = "their changes are rejected"
+		case r.Functions[i].State == function.Fails:
 			row.State = part.fails
 		}
 		rows = append(rows, row)
@@ -302,7 +305,7 @@ var otherStates = map[c.Kind]string{
 	c.RequestsRejected: "its requests are rejected", c.LeaseRequestsFail: "cannot renew its Lease", c.LeaseNotRenewed: "does not renew its Lease",
 	c.LeaseRenewalSlow: "renews its Lease slowly", c.LeaseLost: "has lost its Lease", c.StorageSlow: "waits for etcd", c.APINotReady: "not ready",
 	c.ConfigInvalid: "has an invalid setting", c.ManifestInvalid: "has no valid manifest", c.ManifestDuplicate: "has two manifests",
-	c.PermissionDenied: "is denied access to a file", c.CertNameMismatch: "its certificate lacks a name", c.ProcessDown: "has exited",
+	c.PermissionDenied: "is denied access to a file", c.CertNameMismatch: "its certificate lacks a name", c.ProcessDown: "has restarted",
 	c.APIStalled: "stalls at times", c.StageSlow: "slow", c.AuthzWebhookSlow: "waits for its authorization webhook",
 	c.RequestsQueued: "queues requests", c.WatchCacheLagging: "its watch cache lags", c.WatchLeak: "a client leaks watches",
 	c.APIUnreachable: "cannot reach the API server", c.KubeletUnreachable: "cannot reach a kubelet", c.AdmissionDenied: "its requests are rejected",

@@ -73,6 +73,8 @@ func experiences(r *report.Report, p report.Problem) (clauses []string) {
 			}
 		} else if f.Name == function.Write && p.Condition == condition.AdmissionDenied { // other resources may still be writable
 			words.fails = "an admission webhook or policy rejects API writes"
+		} else if f.Name == function.Services && p.Condition == condition.AdmissionDenied { // the existing ones may still work
+			words.fails, words.impaired = "Services cannot be created or updated", "some Services cannot be created or updated"
 		}
 		switch timed := slowedFunction(p); {
 		case isImplied, isBoth && f.Name == function.Write, words.fails == "":

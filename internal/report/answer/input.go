@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
@@ -15,6 +16,8 @@ import (
 const (
 	mostSkipped = 3
 	mostErrors  = 3
+	// mostOtherErrors is how many are added to the evidence of a problem.
+	mostOtherErrors = 2
 )
 
 // input says what was not read, what the files cannot show, and how to collect that.
@@ -49,6 +52,23 @@ func (w writer) input() {
 	w.say(Unknown, r.Coverage()+". To collect more"+phrase.Prefixed(", assuming ", r.Input.Assumes)+":")
 	for _, command := range commands {
 		w.add(Unknown, Line{Command: command})
+	}
+}
+
+// otherErrors adds the errors of an excerpt that no problem has to the evidence, if the cause is not known. They may be all that shows it.
+func (w writer) otherErrors() {
+	r := w.r
+	if len(r.Problems) == 0 || r.Problems[0].Confidence != diagnose.SymptomOnly || !r.FromFiles() || !r.Input.Excerpt || w.depth == Verbose {
+		return
+	}
+	added := 0
+	for _, f := range r.Findings {
+		isOpenError := f.Status == checks.Info && f.Check != interpret.HarmlessCheck && !f.HasEnded() && !f.Explained && len(f.Quotes) > 0
+		if !isOpenError || added == mostOtherErrors {
+			continue
+		}
+		added++
+		w.add(Evidence, Line{Text: "The input also has this error, which may show the cause:", Details: []string{quotation.Mark(f.Quotes[0].Text)}})
 	}
 }
 

@@ -90,6 +90,9 @@ func OfProblem(r *report.Report, p report.Problem, depth Depth) Statement {
 // addCause names the cause below a headline that has its effect.
 func (rows Rows) addCause(p report.Problem) {
 	topic, text := Cause, layout.Sentence(p.Root().Headline())
+	if p.CauseEnded {
+		text = layout.Sentence(report.AtTheTime + p.Root().Headline())
+	}
 	if p.Confidence == diagnose.SymptomOnly {
 		topic = Symptom
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/chrono"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 // The chart's horizontal positions are percentages, so it fits any width while its
@@ -125,10 +126,18 @@ func lanes(marks []Mark) (out []lane) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(by[c])) {
-			out = append(out, lane{name, by[c][name]})
+			out = append(out, lane{laneName(by[c][name][0].lane), by[c][name]})
 		}
 	}
 	return out
+}
+
+// laneName words an instance as the report does, such as "etcd on cp-1".
+func laneName(t collectors.Target) string {
+	if t.Component == changesLane {
+		return t.String()
+	}
+	return report.ProcessName(t)
 }
 
 // caption names the lane's latest cause, or else its latest symptom.
@@ -147,7 +156,7 @@ func (l lane) caption() string {
 		s = first.status.String() + ": " + s
 	}
 	if len(others) > 1 {
-		s = fmt.Sprintf("%d findings; %s", len(others), s)
+		s = fmt.Sprintf("%s (and %d more)", s, len(others)-1)
 	}
 	return s
 }

@@ -131,7 +131,7 @@ func item(n news) markup {
 				return el("li", el("b", class("kind", "episode"), "episode"), " ", e.Headline(), " ", el("small", e.Check, times))
 			}))
 		}),
-		when(n.Unseen > 0, func() markup { return text(" " + checks.Count(n.Unseen, "finding") + " now unknown") })) + nl
+		when(n.Unseen > 0, func() markup { return text(" " + checks.Count(n.Unseen, "check") + " could no longer run") })) + nl
 }
 
 func overRuns(cs []component) markup {

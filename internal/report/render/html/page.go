@@ -51,8 +51,8 @@ func totals(problems int, t report.Totals) markup {
 	if problems == 1 {
 		noun = "problem"
 	}
-	return el("p", class("totals"), total(problems, noun), " ", total(t.OK, "results are ok"), " ", total(t.Unknown, "are unknown"),
-		when(t.Suppressed > 0, func() markup { return " " + total(t.Suppressed, "are suppressed") }))
+	return el("p", class("totals"), total(problems, noun), " ", total(t.OK, "results ok"), " ", total(t.Unknown, "unknown"),
+		when(t.Suppressed > 0, func() markup { return " " + total(t.Suppressed, "suppressed") }))
 }
 
 func header(r *report.Report, a answer.Answer, age string) markup {
@@ -180,14 +180,14 @@ func problem(n int, r *report.Report, p report.Problem, isStated bool) markup {
 			return el("details", el("summary", "The same on "+checks.Count(len(p.Also), "other target")), el("ul", class("also"), nl, each(p.Also, also)))
 		}),
 		when(symptoms != "", func() markup {
-			return el("details", el("summary", checks.Count(len(seen(p)), "symptom")+", one by one"), nl, el("ul", class("symptoms"), nl, symptoms))
+			return el("details", el("summary", "Details of "+checks.Count(len(seen(p)), "symptom")), nl, el("ul", class("symptoms"), nl, symptoms))
 		}),
 		when(evidence != "", func() markup {
 			return el("details", el("summary", "Evidence, with the sources of limits"), nl,
 				el("table", class("evidence"), el("thead", el("tr", el("th", "seen"), el("th", "value"), el("th", "limit"))), el("tbody", nl, evidence)))
 		}),
 		when(gaps(p) > 0, func() markup {
-			return el("p", checks.Count(gaps(p), "finding")+" unavailable as a result.")
+			return el("p", "As a result, "+checks.Count(gaps(p), "check")+" could not run.")
 		}),
 		when(len(p.AlsoPossible) > 0, func() markup {
 			return el("p", "Some of this could also be caused by ", listed(p.AlsoPossible, func(a report.Also) markup {
