@@ -29,10 +29,14 @@ func (e *Evidence) settle() {
 		operation string
 	}
 	succeeded := map[attempt]time.Time{}
-	completed := map[objectRef]bool{} // the families of the pods whose Job has completed
+	completed := map[objectRef]time.Time{} // by the family of a Job's pods
+	firstSeen := map[objectRef]time.Time{}
 	for _, m := range e.messages {
 		if m.ref.kind == "job" && m.Reason == "Completed" {
-			completed[objectRef{podKind, m.ref.namespace, m.ref.name}] = true
+			completed[objectRef{podKind, m.ref.namespace, m.ref.name}] = m.At
+		}
+		if _, ok := firstSeen[m.ref]; !ok {
+			firstSeen[m.ref] = m.At
 		}
 		if operation, ok := outcome(m.Reason); ok && m.Format == logline.Event {
 			succeeded[attempt{m.ref, operation}] = m.At
@@ -58,7 +62,7 @@ func (e *Evidence) settle() {
 			m.Holds = now != healthy || m.ref.kind == nodeKind
 		case now == gone, now == unknownHealth && !exists(m.ref, m.file):
 			m.Repair = "its object no longer exists"
-		case completed[m.ref.family()]:
+		case now == unknownHealth && completed[m.ref.family()].After(firstSeen[m.ref]): // a later pod is that of a new Job
 			m.Repair = "its Job has completed"
 		case now == healthy && !m.recurs(e.At):
 			m.Repair = "its object is healthy now"

@@ -12,7 +12,7 @@ import (
 // In each of these captures of the kubeadm lab, another repair would also be accepted, but would lose data or a setting.
 func TestTheFirstRepairLosesTheLeast(t *testing.T) {
 	t.Parallel()
-	const fromSurvivor = "ktriage etcd restore-runbook /root/etcd-current.db --members cp-1"
+	const fromSurvivor = "ktriage etcd restore-runbook /root/etcd-current/db --members cp-1"
 	for name, want := range map[string]string{
 		"two-members-corrupt":           fromSurvivor,
 		"survivor-with-changed-probe":   fromSurvivor,

@@ -18,8 +18,10 @@ func (p *Profile) recoveryWords(s Situation) Words {
 		"restore-survivor": "{ktriage fix etcd-snapshot --file /root/etcd-current.db} && " +
 			"{ktriage etcd restore-runbook /root/etcd-current.db --members {1}}",
 		// The same for a member that may have started without quorum. It serves no snapshot, but does not write either.
-		"restore-survivor-file": "cp --backup=numbered {etcd-data}/member/snap/db /root/etcd-current.db && " +
-			"cmp {etcd-data}/member/snap/db /root/etcd-current.db && {ktriage etcd restore-runbook /root/etcd-current.db --members {1}}",
+		// mkdir refuses to replace the copy that an unfinished restore needs. A partial copy must not keep the disk full.
+		"restore-survivor-file": "mkdir /root/etcd-current && (cp {etcd-data}/member/snap/db /root/etcd-current && " +
+			"cmp {etcd-data}/member/snap/db /root/etcd-current/db || ! rm -r /root/etcd-current) && " +
+			"{ktriage etcd restore-runbook /root/etcd-current/db --members {1}}",
 	}
 }
 
