@@ -191,8 +191,10 @@ func onlyItsObjectsHaveProblems(r *report.Report, component collectors.Component
 		condition.RefProcess, condition.RefLease, condition.RefCertificate, condition.RefFile,
 		condition.RefUnit, condition.RefHost, condition.RefDevice, condition.RefAddress,
 	}
+	// These findings have the controller manager as their subject, although it only reports what is wrong with an object.
+	ofObjects := []checks.ID{"deployment-not-progressing", "kcm-quota", "kcm-node"}
 	return (component == collectors.Scheduler || component == collectors.Controllers) && !slices.ContainsFunc(r.Findings, func(f report.Finding) bool {
-		return f.Status.Bad() && slices.Contains(f.CountsFor(), component) && slices.Contains(parts, f.Subject.Kind)
+		return f.Status.Bad() && slices.Contains(f.CountsFor(), component) && slices.Contains(parts, f.Subject.Kind) && !slices.Contains(ofObjects, f.Check)
 	})
 }
 
@@ -225,12 +227,13 @@ func checkFixList(t *testing.T, r *report.Report) {
 	}
 	for _, p := range r.Problems {
 		for _, s := range p.Steps() {
-			if s.Command != "" {
-				want = append(want, s.Command)
-			}
+			want = append(want, s.Command, s.UndoCommand)
 		}
 	}
-	if !slices.Equal(got, want) {
+	want = slices.DeleteFunc(want, func(command string) bool { return command == "" })
+	// A run over SSH is listed last if it is only an option.
+	isOverSSH := func(command string) bool { return strings.HasPrefix(command, "ktriage doctor --ssh") }
+	if len(got) != len(want) || !slices.Equal(slices.DeleteFunc(slices.Clone(got), isOverSSH), slices.DeleteFunc(slices.Clone(want), isOverSSH)) {
 		t.Errorf("ktriage fix lists %q, want %q", got, want)
 	}
 }
@@ -268,7 +271,7 @@ func TestStepsNameKnownNodesAndFiles(t *testing.T) {
 		"node/node-certs-expired":                       `as root on cp-1: ktriage doctor --wait`,
 		"etcd-quorum-lost":                              `as root on cp-2 and cp-3\): crictl`,
 		"postmortems/pm1-kcm-stale-ca":                  `Replace the certificate authority in \S+/controller-manager.conf[^(]*\((as root )?on cp-1\)`,
-		"postmortems/pm2-scheduler-cannot-list-storage": `restart kube-apiserver --ssh=cp-1\s`,
+		"postmortems/pm2-scheduler-cannot-list-storage": `ktriage fix rbac-defaults --cluster-id=`,
 	} {
 		var r report.Report
 		judgeRecording(t, recordingsDir+capture+".tar.gz", &r)

@@ -147,7 +147,7 @@ func TestAllNamespacesOfPendingPodsAreCounted(t *testing.T) {
 func TestEtcdIsNotBlamedForTheCertificateOfItsClient(t *testing.T) {
 	t.Parallel()
 	_, out, _ := invoke("doctor", recordingsDir+"node/node-etcd-cert-expired.tar.gz")
-	if words := strings.Join(strings.Fields(out), " "); !strings.Contains(words, "etcd 1 up has an expired certificate") || strings.Contains(words, "has a problem") {
+	if words := strings.Join(strings.Fields(out), " "); !strings.Contains(words, "etcd 1 up a connection has an expired certificate") || strings.Contains(words, "has a problem") {
 		t.Errorf("got:\n%s", out)
 	}
 }

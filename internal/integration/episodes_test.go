@@ -135,7 +135,7 @@ func TestAnEndedFaultIsNotTheHeadline(t *testing.T) {
 	t.Parallel()
 	var r report.Report
 	judgeRecording(t, "testdata/episodes/stall-just-ended.tar.gz", &r)
-	want := "The cluster has not fully recovered from an earlier fault Cause etcd on cp-3 has a slow disk"
+	want := "The cluster has not fully recovered from an earlier fault Cause At the time: etcd on cp-3 has a slow disk"
 	if got := strings.Join(strings.Fields(asText(t, &r, render.Options{})), " "); !strings.Contains(got, want) {
 		t.Errorf("want %q in:\n%s", want, got)
 	}

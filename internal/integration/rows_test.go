@@ -23,7 +23,7 @@ func TestRowsFitTheFault(t *testing.T) {
 		{"webhook-everything", `(Fix|Next) 1\. Exempt the control plane and the backend's namespace shop .* 2\. .*restore the webhook's Service`, `cannot wait`},
 		{"slow-fsync-40ms", `move etcd's data[^(]*\(on cp-1, cp-2 and cp-3, one at a time\)`, `move [^(]*\(on cp-2\)`},
 		{"postmortems/pm2-authz-webhook-wrong", `no --authorization-config or --authorization-webhook.* (Fix|Next) (1\. )?repair the webhook`, `jsonpath`},
-		{"kcm-forbidden", `this restarts the only API server`, `API errors in`},
+		{"kcm-forbidden", `Skip this if a default role or binding was removed on purpose\. ktriage fix rbac-defaults`, `API errors in|restarts the only API server`},
 		{"etcd-node-cut-off", ` /maintenance/status .* no route`, `["“]`},
 		{"postmortems/pm1-etcd-split-brain", `restart.*\(on cp-3\)\. Do this only if an API server used that member\. Also restart every other API server that used the etcd member on cp-3`, `restart[^(]*\((as root )?on cp-1\)`},
 		{"kubeadm/webhook-uninstalled-probed", `CRITICAL An admission webhook or policy blocks changes`, `API is unavailable|accepts no changes`},

@@ -19,7 +19,7 @@ func TestASlowReportEndsAtANameAndItsStep(t *testing.T) {
 		{"scanner-beside-chronic-trouble", `node cp-2: another process competes for the CPUs and causes CPU starvation.* (Fix|Next) (1\. )?.*give virus-scan.service less work`, `port-forward`},
 		{"two-followers-at-cpu-limit", `a limit of 14m .* (Fix|Next) (1\. )?raise or remove[^(]*\((as root )?on cp-2 and cp-3, one at a time`, `MTU`},
 		{"rate-limit-after-stall", `controllers impaired.* kube-api-qps=40 .*--ssh=cp-1,cp-2,cp-3`, `peer RTT|slow disk|fsync p99`},
-		{"follower-loses-packets", `slow network.*round trips to peers.* Fix 1\. [^.]* ktriage doctor --ssh 2\. .*network link`, `cause of this was not found`},
+		{"follower-loses-packets", `slow network.*round trips to peers.* Next 1\. [^.]* ktriage doctor --ssh Fix 2\. .*network link`, `cause of this was not found`},
 		{"service-defragments", `4 defragmentations ended .* unit etcd-maintenance.service\) ran at the same time.* (Fix|Next) (1\. )?.*defragment less often.*only if that process is what starts the defragmentations`, `get cronjobs`},
 		{"follower-far-away", `API reads impaired on cp-2`, `(Evidence|\.) etcd on cp-1:`},
 		{"scanner-takes-cpus", `CPU starvation.* virus-scan.service .* (Fix|Next) (1\. )?.*give virus-scan.service less work`, `no effect on users|CPU weight`},

@@ -89,7 +89,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"postmortems/pm2-etcd-wal-corrupt", `^: ktriage fix etcd-member-replace --ssh=cp-3\n: ktriage doctor --wait`, "restore"},
 		{"kubeadm/db-corrupted", `^cp-1: ktriage etcd restore-runbook`, "member-replace"},
 		{"kcm-controller-forbidden", `^: ktriage fix rbac-defaults clusterrolebinding/system:controller:replicaset-controller\n`, "certs"},
-		{"scheduler-forbidden", `: ktriage fix restart kube-apiserver --ssh=cp-1\n`, "certs"}, // it has no access reviews to say which binding is gone
+		{"scheduler-forbidden", `: ktriage fix rbac-defaults\n`, "certs"}, // it has no access reviews to say which binding is gone
 		{"kubeadm/image-tag", `^: ktriage fix manifest kube-scheduler --set-image \S+/kube-scheduler:v1\.34\.3 --ssh=cp-1\n`, "vi "},
 		{"kubeadm/kubeconfig-path", `^cp-1: ktriage fix manifest kube-controller-manager --set-flag kubeconfig=/etc/kubernetes/controller-manager.conf\n`, "vi "},
 		{"kubeadm/memory-limit", `^cp-1: ktriage fix manifest kube-apiserver --remove-limit memory\n`, "vi "},

@@ -215,6 +215,7 @@ func (t *topology) duplicates(o *observation) []edge {
 		switch {
 		case e.State != c.Present, e.Check == o.Check, o.Over() && !e.Over() && (o.Ended() || !e.Logged), !t.covers(&p, e), !timely(o, e), !agrees(&p, e, names...):
 		case !agrees(&p, e, c.Queue, c.Level, c.GroupVersion):
+		case o.Kind == c.PodsUnschedulable && max(o.Says, e.Says) == c.NamesCause && !agrees(&p, e, c.Namespace): // other pods, with their own cause
 		case e.Logged && !o.Logged && e.class() <= o.class() && !blamesAnother(o, e):
 			out = append(out, newEdge(o, e, identified, 0, "the log reports the same condition"))
 		case compareRoots(o, e) < 0 && !blamesAnother(o, e):

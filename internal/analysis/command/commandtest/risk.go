@@ -21,6 +21,7 @@ var rules = []struct {
 	risk  checks.Risk
 	calls func() *regexp.Regexp
 }{
+	{checks.Safe, calls(`rm -r /root/etcd-current`)}, // the same command line has just created it
 	{checks.Dangerous, calls(
 		`etcd[cu]tl (member remove|snapshot restore|del)`, `rm`, `kubeadm reset`, `k0s restore`, `cluster-restore.sh`, `ktriage fix etcd-restore`,
 		`.* --(cluster-reset|force-new-cluster|recover-from\S*)`, `kubectl taint .*out-of-service\S*`,
@@ -36,7 +37,7 @@ var rules = []struct {
 		`crictl pull`, `talosctl etcd snapshot`, `(k3s|rke2) etcd-snapshot save`, `ktriage (fix .*--dry-run|etcd restore-runbook)`,
 	)},
 	{checks.ReadOnly, calls(
-		`awk|base64|cat|cut|diff|echo|grep|head|jq|sed|sha256sum|sleep|sort|tail|tr|uniq|wc|true|test|dirname`,
+		`awk|base64|cat|cmp|cut|diff|echo|grep|head|jq|sed|sha256sum|sleep|sort|tail|tr|uniq|wc|true|test|dirname`,
 		`date|df|dmesg|du|find|findmnt|free|ls|lsblk|lsmod|lsof|namei|pgrep|ps|smartctl|stat|sysctl|uname|uptime|nproc`,
 		`iostat|iotop|pidstat|top|vmstat|journalctl|curl|dig|getent|nslookup|ip|ping|ss|nc|swapon --show|tc -s qdisc show|iptables-save|nft list|kill \$!`,
 		`chronyc (tracking|sources)`, `timedatectl (status|timesync-status)`, `systemctl (status|cat|show|is-active)`,
