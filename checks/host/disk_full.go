@@ -90,7 +90,7 @@ func diskFull(p *checks.Pass) {
 			Record(host.Storage, checks.Measurement{
 				Field: "free", Value: checks.RatioOf(left), Limit: checks.RatioOf(limit), Floor: true, Source: source,
 			}).
-			Mark(f.marks...).With(condition.File, d.Mount).With(condition.Role, users(d)...)
+			Mark(f.marks...).With(condition.File, d.Top()).With(condition.Role, users(d)...)
 		if s.Bad() && slices.Contains(journalMounts, d.Mount) {
 			v.OnlyRemedy(slices.Concat(diskFullRemedies, []checks.Remedy{vacuumJournal})...)
 		}

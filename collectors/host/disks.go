@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -73,9 +74,11 @@ const (
 
 // A Place is a folder and the file system that it is in.
 type Place struct {
-	Path   string `json:"path"` // as the node has it
-	What   string `json:"what"` // "etcd's data"
-	Mount  string `json:"mount"`
+	Path  string `json:"path"` // as the node has it
+	What  string `json:"what"` // "etcd's data"
+	Mount string `json:"mount"`
+	// Whole is where more of the file system is mounted, if Mount shows only one of its directories, as a bind mount does.
+	Whole  string `json:"whole,omitempty"`
 	Type   string `json:"type"`             // of the file system: ext4
 	Source string `json:"source"`           // /dev/sda1
 	Device string `json:"device,omitempty"` // the disk, as the kernel counts it: "sda"; empty if there is none
@@ -92,6 +95,9 @@ type Place struct {
 	OnlyMount bool `json:"onlyMount,omitempty"`
 	NoExec    bool `json:"noExec,omitempty"`
 }
+
+// Top returns the directory below which to look for what fills the file system.
+func (p Place) Top() string { return cmp.Or(p.Whole, p.Mount) }
 
 // Shares reports whether two places are on one disk.
 func (p Place) Shares(q Place) bool {
@@ -175,6 +181,7 @@ var Storage = &collectors.Fact[Disks]{
 // A MountLine is one file system of /proc/self/mountinfo.
 type MountLine struct {
 	Device  string // "8:1"
+	Root    string // the directory of the file system that is mounted
 	Point   string
 	Type    string
 	Source  string
@@ -195,11 +202,24 @@ func ParseMounts(b []byte) []MountLine {
 			continue
 		}
 		out = append(out, MountLine{
-			Device: f[2], Point: octal.Replace(f[4]), Type: g[0], Source: octal.Replace(g[1]), Options: f[5],
+			Device: f[2], Root: octal.Replace(f[3]), Point: octal.Replace(f[4]), Type: g[0], Source: octal.Replace(g[1]), Options: f[5],
 			ReadOnly: len(g) > 2 && slices.ContainsFunc(strings.Split(g[2], ","), func(o string) bool { return o == "ro" || o == "emergency_ro" }),
 		})
 	}
 	return out
+}
+
+// WidestMount returns the visible mount that shows all that m shows, and the most of its file system besides.
+func WidestMount(mounts []MountLine, m MountLine) MountLine {
+	for _, other := range mounts {
+		if other.Device != m.Device || other.Root == m.Root || !strings.HasPrefix(m.Root, strings.TrimSuffix(other.Root, "/")+"/") {
+			continue
+		}
+		if visible, _ := MountOf(mounts, other.Point); visible == other {
+			m = other
+		}
+	}
+	return m
 }
 
 // MountOf is the file system that a path is in: of those at the same point, the

@@ -37,10 +37,12 @@ const (
 	itself  service = "itself"    // what it answers out of its own memory
 	itStore service = "its store" // what it has to read first
 	kubelet service = "a kubelet" // what it passes on; silence says nothing about the server
+	// itsAdmission answers access reviews. They are creations, so a webhook can hold them up while reads work.
+	itsAdmission service = "its admission"
 )
 
-// storeSilencesToOpen is silencesToOpen for a store. If that many reads of it
-// hang, so does the next.
+// storeSilencesToOpen is silencesToOpen for a store, and for admission. If that many
+// requests to it hang, so does the next.
 const storeSilencesToOpen = 4
 
 // A breaker remembers which addresses are dead, so that not each of the
@@ -74,7 +76,7 @@ func (b *breaker) isUp(addr string) bool {
 
 // isDead reports whether a service is taken for dead.
 func (o *outage) isDead(of service) bool {
-	return o != nil && (o.dials >= dialsToOpen || o.silences[itself] >= silencesToOpen || of == itStore && o.silences[itStore] >= storeSilencesToOpen)
+	return o != nil && (o.dials >= dialsToOpen || o.silences[itself] >= silencesToOpen || (of == itStore || of == itsAdmission) && o.silences[of] >= storeSilencesToOpen)
 }
 
 // hangs is open, but nothing is let through.
@@ -106,7 +108,7 @@ func (b *breaker) ask(addr string, of service, try bool) (failure, bool) {
 		return failure{}, false
 	}
 	f := o.last
-	f.note = fmt.Sprintf("not tried again after %d failures in a row", o.dials+o.silences[itself]+o.silences[itStore])
+	f.note = fmt.Sprintf("not tried again after %d failures in a row", o.dials+o.silences[itself]+o.silences[itStore]+o.silences[itsAdmission])
 	return f, true
 }
 
@@ -121,8 +123,8 @@ func (b *breaker) answers(addr string, of service) {
 		return
 	}
 	b.hasResumed = b.hasResumed || (of == itStore && o.silences[itStore] >= storeSilencesToOpen)
-	o.dials, o.silences[itself] = 0, 0
-	if of == itStore || o.silences[itStore] == 0 {
+	o.dials, o.silences[itself], o.silences[of] = 0, 0, 0
+	if o.silences[itStore] == 0 && o.silences[itsAdmission] == 0 {
 		delete(b.down, addr)
 	}
 }

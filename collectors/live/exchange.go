@@ -116,6 +116,8 @@ func serviceOf(a attempt) service {
 	switch {
 	case a.Verb == collectors.List:
 		return itStore
+	case a.Verb == collectors.Review:
+		return itsAdmission
 	case a.Verb == collectors.Call && strings.Contains(a.way, "/log?"):
 		return kubelet
 	}

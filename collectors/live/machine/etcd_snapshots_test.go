@@ -179,3 +179,23 @@ func TestASearchThatRunsOutOfTimeIsIncomplete(t *testing.T) {
 		t.Errorf("got %+v", found)
 	}
 }
+
+func TestTheLargestFilesMayBeOutsideABindMount(t *testing.T) {
+	mounts := host.ParseMounts([]byte(`20 1 8:1 / / rw - ext4 /dev/sda1 rw
+21 20 8:17 / /hidden rw - ext4 /dev/sdb1 rw
+22 21 0:40 / /hidden rw - tmpfs tmpfs rw
+23 20 8:17 /etc /mnt/etc rw - ext4 /dev/sdb1 rw
+24 20 8:17 / /data rw - ext4 /dev/sdb1 rw
+25 20 8:17 /etcd /var/lib/etcd rw - ext4 /dev/sdb1 rw
+`))
+	bound, _ := host.MountOf(mounts, "/var/lib/etcd")
+	data := host.Place{Path: "/var/lib/etcd", Mount: bound.Point, Whole: host.WidestMount(mounts, bound).Point, Size: 4 << 20}
+	s := sourceWith(t, map[string]string{
+		"/var/lib/etcd/member/snap/db": "x",
+		"/data/etcd/member/snap/db":    strings.Repeat("x", 900<<10),
+		"/data/log/access.log":         strings.Repeat("x", 300<<10),
+	})
+	if got := s.largestFiles(t.Context(), data, true); len(got) != 1 || got[0].Path != "/data/log/access.log" {
+		t.Errorf("below %s: got %+v, want the log", data.Whole, got)
+	}
+}

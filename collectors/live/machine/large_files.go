@@ -77,12 +77,12 @@ func (n *usageNode) explain() (found []host.LargeFiles) {
 // With listsCopies, it includes the copies of this member's directory that backup scripts and kubeadm upgrade leave behind.
 func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies bool) []host.LargeFiles {
 	dataDir, err := os.Stat(s.at(data.Path))
-	if err != nil || !path.IsAbs(data.Mount) || !path.IsAbs(data.Path) {
+	if err != nil || !path.IsAbs(data.Top()) || !path.IsAbs(data.Path) {
 		return nil
 	}
-	tree := usageTree{root: data.Mount, nodes: map[string]*usageNode{}}
+	tree := usageTree{root: data.Top(), nodes: map[string]*usageNode{}}
 	keep := func(dir string) { tree.upFrom(dir, func(n *usageNode) { n.isVital = true }) }
-	for _, dir := range slices.Concat(managedDirs, []string{data.Mount, data.Path}) {
+	for _, dir := range slices.Concat(managedDirs, []string{data.Top(), data.Path}) {
 		keep(dir)
 	}
 	ids := walMetadata(s.at(path.Join(data.Path, "member/wal")))
@@ -91,7 +91,8 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 		info, err := e.Info()
 		isOfEtcd := s.holdsEtcdFiles(dir)
 		isCopy := isOfEtcd && listsCopies && s.isCopyOfMember(dir, data.Path, ids)
-		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || s.holdsWorkloadFiles(dir) {
+		isManaged := data.Whole != "" && slices.ContainsFunc(managedDirs, func(managed string) bool { return s.isSameDirectory(dir, managed) })
+		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || isManaged || s.holdsWorkloadFiles(dir) {
 			keep(dir)
 			return false
 		}
@@ -99,7 +100,7 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 		entered = append(entered, dir)
 		return true
 	}
-	s.walk(ctx, []string{data.Mount}, enter, func(file string, e fs.DirEntry) {
+	s.walk(ctx, []string{data.Top()}, enter, func(file string, e fs.DirEntry) {
 		if info, err := e.Info(); err == nil {
 			tree.upFrom(file, func(n *usageNode) { n.Files, n.Size = n.Files+1, n.Size+sizeOnDisk(info) })
 		}
@@ -109,7 +110,7 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 			keep(dir)
 		}
 	}
-	found := slices.DeleteFunc(tree.node(data.Mount).explain(), func(large host.LargeFiles) bool { return large.Size <= int64(data.Size/100) })
+	found := slices.DeleteFunc(tree.node(data.Top()).explain(), func(large host.LargeFiles) bool { return large.Size <= int64(data.Size/100) })
 	slices.SortFunc(found, func(a, b host.LargeFiles) int {
 		return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 	})
@@ -118,7 +119,7 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 
 // holdsEtcdFiles reports whether a directory is the member directory of any etcd, or the --wal-dir of this node's.
 func (s *Source) holdsEtcdFiles(dir string) bool {
-	if dir == path.Clean(s.node().Flag(host.Etcd, "wal-dir", "")) {
+	if wal := s.node().Flag(host.Etcd, "wal-dir", ""); wal != "" && s.isSameDirectory(dir, wal) {
 		return true
 	}
 	if !strings.HasPrefix(path.Base(dir), "member") { // a recovery sets it aside under a longer name
@@ -126,6 +127,13 @@ func (s *Source) holdsEtcdFiles(dir string) bool {
 	}
 	_, err := os.Stat(s.at(path.Join(dir, "snap")))
 	return err == nil
+}
+
+// isSameDirectory also recognises a directory that is mounted in two places.
+func (s *Source) isSameDirectory(a, b string) bool {
+	first, _ := os.Stat(s.at(a))
+	second, _ := os.Stat(s.at(b))
+	return os.SameFile(first, second)
 }
 
 // workloadMarks are entries of the root directories of containerd, Docker, CRI-O, the kubelet and Longhorn.

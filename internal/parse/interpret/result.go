@@ -128,11 +128,12 @@ func (m Match) Remedies() []Remedy {
 			all = append(all, ofError...)
 		}
 	}
-	// The check's read-only steps are for its messages that leave the cause open. A run of ktriage may still find an exact repair.
+	// The check's read-only steps are for its messages that leave the cause open. A run of ktriage, or a step that
+	// inspects what the message names, may still lead to a more exact repair.
 	if m.hasOwnRepair() {
 		all = slices.DeleteFunc(slices.Clone(all), func(r Remedy) bool {
-			runsKtriage := strings.HasPrefix(r.Command, "{ktriage ")
-			return r.Risk == ReadOnly && !runsKtriage && slices.Contains(m.Entry.Check.Remedies, r) && !slices.Contains(m.Entry.Remedies, r)
+			isGeneral := !strings.HasPrefix(r.Command, "{ktriage ") && !commandName().MatchString(r.Command)
+			return r.Risk == ReadOnly && isGeneral && slices.Contains(m.Entry.Check.Remedies, r) && !slices.Contains(m.Entry.Remedies, r)
 		})
 	}
 	var out []Remedy
