@@ -78,10 +78,12 @@ type Place struct {
 	What  string `json:"what"` // "etcd's data"
 	Mount string `json:"mount"`
 	// Whole is where more of the file system is mounted, if Mount shows only one of its directories, as a bind mount does.
-	Whole  string `json:"whole,omitempty"`
-	Type   string `json:"type"`             // of the file system: ext4
-	Source string `json:"source"`           // /dev/sda1
-	Device string `json:"device,omitempty"` // the disk, as the kernel counts it: "sda"; empty if there is none
+	Whole string `json:"whole,omitempty"`
+	// InWhole is Path as it appears below Whole.
+	InWhole string `json:"inWhole,omitempty"`
+	Type    string `json:"type"`             // of the file system: ext4
+	Source  string `json:"source"`           // /dev/sda1
+	Device  string `json:"device,omitempty"` // the disk, as the kernel counts it: "sda"; empty if there is none
 	// Disks are those that the device is made of, where that is one of several
 	// or a part of one, as of LVM: "sda". Empty if it is a disk itself.
 	Disks      []string `json:"disks,omitempty"`

@@ -61,6 +61,14 @@ type outage struct {
 	silences map[service]int
 	last     failure
 	tried    time.Time
+	reviewed time.Time // is tried for admission, which must not use up the attempts of the reads
+}
+
+func (o *outage) lastTry(of service) *time.Time {
+	if of == itsAdmission && !o.isDead(itself) {
+		return &o.reviewed
+	}
+	return &o.tried
 }
 
 func newBreaker() *breaker {
@@ -101,9 +109,9 @@ func (b *breaker) ask(addr string, of service, try bool) (failure, bool) {
 	if !o.isDead(of) {
 		return failure{}, false
 	}
-	if b.now().Sub(o.tried) >= cooldown {
+	if tried := o.lastTry(of); b.now().Sub(*tried) >= cooldown {
 		if try {
-			o.tried = b.now()
+			*tried = b.now()
 		}
 		return failure{}, false
 	}
@@ -153,7 +161,7 @@ func (b *breaker) fails(addr string, of service, f failure) {
 	if of == itself || f.how == notReached {
 		delete(b.up, addr)
 	}
-	o.last, o.tried = f, b.now()
+	o.last, *o.lastTry(of) = f, b.now()
 }
 
 // Resumed reports whether the API server has served stored objects again, after such requests had timed out.

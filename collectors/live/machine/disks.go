@@ -146,9 +146,7 @@ func (s *Source) place(ctx context.Context, mounts []host.MountLine, path, what 
 	if s.config.Root != "" && p.Mount == s.config.Root {
 		p.Mount = "/"
 	}
-	if wide := host.WidestMount(mounts, m); wide != m && strings.HasPrefix(wide.Point+"/", s.config.Root+"/") {
-		p.Whole = cmp.Or(strings.TrimPrefix(wide.Point, s.config.Root), "/")
-	}
+	p.Whole, p.InWhole = s.wholeOf(mounts, m, real)
 	p.ReadOnly = m.ReadOnly
 	if options := strings.Split(m.Options, ","); s.hasNodesMounts() {
 		p.OnlyMount, p.NoExec = !m.ReadOnly && slices.Contains(options, "ro"), slices.Contains(options, "noexec")

@@ -181,21 +181,35 @@ func TestASearchThatRunsOutOfTimeIsIncomplete(t *testing.T) {
 }
 
 func TestTheLargestFilesMayBeOutsideABindMount(t *testing.T) {
-	mounts := host.ParseMounts([]byte(`20 1 8:1 / / rw - ext4 /dev/sda1 rw
-21 20 8:17 / /hidden rw - ext4 /dev/sdb1 rw
-22 21 0:40 / /hidden rw - tmpfs tmpfs rw
-23 20 8:17 /etc /mnt/etc rw - ext4 /dev/sdb1 rw
-24 20 8:17 / /data rw - ext4 /dev/sdb1 rw
-25 20 8:17 /etcd /var/lib/etcd rw - ext4 /dev/sdb1 rw
-`))
-	bound, _ := host.MountOf(mounts, "/var/lib/etcd")
-	data := host.Place{Path: "/var/lib/etcd", Mount: bound.Point, Whole: host.WidestMount(mounts, bound).Point, Size: 4 << 20}
+	large := strings.Repeat("x", 300<<10)
 	s := sourceWith(t, map[string]string{
-		"/var/lib/etcd/member/snap/db": "x",
-		"/data/etcd/member/snap/db":    strings.Repeat("x", 900<<10),
-		"/data/log/access.log":         strings.Repeat("x", 300<<10),
+		"/var/lib/etcd/member/snap/db":      "x",
+		"/data/k8s/etcd/unreadable":         "x",
+		"/data/k8s/etcd.old/member/snap/db": large,
+		"/data/k8s/1.log":                   large,
+		"/data/k8s/2.log":                   large,
+		"/var/lib/docker/volumes/db":        large,
 	})
-	if got := s.largestFiles(t.Context(), data, true); len(got) != 1 || got[0].Path != "/data/log/access.log" {
-		t.Errorf("below %s: got %+v, want the log", data.Whole, got)
+	placeWith := func(wider string) host.Place {
+		mounts := host.ParseMounts([]byte(strings.ReplaceAll(`20 1 8:1 / ROOT rw - ext4 /dev/sda1 rw
+21 20 8:17 / ROOT/hidden rw - ext4 /dev/sdb1 rw
+22 21 0:40 / ROOT/hidden rw - tmpfs tmpfs rw
+23 20 8:17 /k8 ROOT/mnt/k8 rw - ext4 /dev/sdb1 rw
+24 20 8:17 / ROOT`+wider+` rw - ext4 /dev/sdb1 rw
+25 20 8:17 /k8s/etcd ROOT/var/lib/etcd rw - ext4 /dev/sdb1 rw
+`, "ROOT", s.config.Root)))
+		p := host.Place{Path: "/var/lib/etcd", Mount: "/var/lib/etcd", Size: 4 << 20}
+		p.Whole, p.InWhole = s.wholeOf(mounts, mounts[len(mounts)-1], s.at(p.Path))
+		return p
+	}
+	var got []string
+	for _, large := range s.largestFiles(t.Context(), placeWith("/data"), true) {
+		got = append(got, large.Path)
+	}
+	if want := []string{"/data/k8s/1.log", "/data/k8s/2.log"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if p := placeWith("/var/lib/docker"); p.Whole != "" {
+		t.Errorf("the search would enter %s", p.Whole)
 	}
 }

@@ -76,13 +76,17 @@ func (n *usageNode) explain() (found []host.LargeFiles) {
 // largestFiles lists what takes most of the file system of etcd's data, apart from the data of any etcd.
 // With listsCopies, it includes the copies of this member's directory that backup scripts and kubeadm upgrade leave behind.
 func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies bool) []host.LargeFiles {
+	bound := "" // shows files of the search a second time
+	if data.Whole != "" {
+		bound, data.Mount, data.Path = data.Mount, data.Whole, data.InWhole
+	}
 	dataDir, err := os.Stat(s.at(data.Path))
-	if err != nil || !path.IsAbs(data.Top()) || !path.IsAbs(data.Path) {
+	if err != nil || !path.IsAbs(data.Mount) || !path.IsAbs(data.Path) {
 		return nil
 	}
-	tree := usageTree{root: data.Top(), nodes: map[string]*usageNode{}}
+	tree := usageTree{root: data.Mount, nodes: map[string]*usageNode{}}
 	keep := func(dir string) { tree.upFrom(dir, func(n *usageNode) { n.isVital = true }) }
-	for _, dir := range slices.Concat(managedDirs, []string{data.Top(), data.Path}) {
+	for _, dir := range slices.Concat(managedDirs, []string{data.Mount, data.Path}) {
 		keep(dir)
 	}
 	ids := walMetadata(s.at(path.Join(data.Path, "member/wal")))
@@ -91,8 +95,9 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 		info, err := e.Info()
 		isOfEtcd := s.holdsEtcdFiles(dir)
 		isCopy := isOfEtcd && listsCopies && s.isCopyOfMember(dir, data.Path, ids)
-		isManaged := data.Whole != "" && slices.ContainsFunc(managedDirs, func(managed string) bool { return s.isSameDirectory(dir, managed) })
-		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || isManaged || s.holdsWorkloadFiles(dir) {
+		isThis := func(other string) bool { return s.isSameDirectory(dir, other) }
+		isAlias := isThis(path.Join(data.Path, "member/wal")) || bound != "" && (dir == bound || slices.ContainsFunc(managedDirs, isThis))
+		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || isAlias || s.holdsWorkloadFiles(dir) {
 			keep(dir)
 			return false
 		}
@@ -100,7 +105,7 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 		entered = append(entered, dir)
 		return true
 	}
-	s.walk(ctx, []string{data.Top()}, enter, func(file string, e fs.DirEntry) {
+	s.walk(ctx, []string{data.Mount}, enter, func(file string, e fs.DirEntry) {
 		if info, err := e.Info(); err == nil {
 			tree.upFrom(file, func(n *usageNode) { n.Files, n.Size = n.Files+1, n.Size+sizeOnDisk(info) })
 		}
@@ -110,11 +115,31 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 			keep(dir)
 		}
 	}
-	found := slices.DeleteFunc(tree.node(data.Top()).explain(), func(large host.LargeFiles) bool { return large.Size <= int64(data.Size/100) })
+	found := slices.DeleteFunc(tree.node(data.Mount).explain(), func(large host.LargeFiles) bool { return large.Size <= int64(data.Size/100) })
 	slices.SortFunc(found, func(a, b host.LargeFiles) int {
 		return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 	})
 	return found[:min(len(found), mostLargeFiles)]
+}
+
+// wholeOf returns the wider mount of the file system of a bind mount m, and what a path in m is called there.
+// They are empty if there is none, or if its files belong to the operating system or the container runtime.
+func (s *Source) wholeOf(mounts []host.MountLine, m host.MountLine, real string) (whole, alias string) {
+	wide := host.WidestMount(mounts, m)
+	if wide == m || !strings.HasPrefix(wide.Point+"/", s.config.Root+"/") {
+		return "", ""
+	}
+	whole = cmp.Or(strings.TrimPrefix(wide.Point, s.config.Root), "/")
+	alias = path.Join(whole, strings.TrimPrefix(m.Root, wide.Root), strings.TrimPrefix(real, m.Point))
+	holdsIt := func(dir string) bool { return strings.HasPrefix(whole+"/", dir+"/") }
+	top, topErr := os.Stat(wide.Point)
+	own, ownErr := os.Stat(real)
+	// A btrfs subvolume has a device of its own, and ostree mounts the deployments at /sysroot.
+	if topErr != nil || ownErr != nil || deviceOf(top) != deviceOf(own) ||
+		holdsIt("/sysroot") || slices.ContainsFunc(managedDirs, holdsIt) || s.holdsWorkloadFiles(whole) {
+		return "", ""
+	}
+	return whole, alias
 }
 
 // holdsEtcdFiles reports whether a directory is the member directory of any etcd, or the --wal-dir of this node's.

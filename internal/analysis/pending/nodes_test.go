@@ -88,7 +88,7 @@ func untimedNode(name string) *corev1.Node {
 
 func TestNodesWithoutTimesAreReopenedOnACondition(t *testing.T) {
 	change := clusterWith(new(corev1.Pod), untimedNode("a"), untimedNode("b")).Changes[0]
-	if !strings.Contains(change.Unless, "a reason of its own") {
+	if !strings.Contains(change.Unless, "for another reason") {
 		t.Errorf("got the condition %q", change.Unless)
 	}
 }

@@ -83,13 +83,13 @@ func TestEpisodesAreDrawnToScale(t *testing.T) {
 		report *report.Report
 		want   []string
 	}{
-		"three seconds keep a width":  {rt.RunAt(at, rt.Stall(rt.Period("-15m", "-14m57s"))), []string{"etcd/cp-2, info 75.00+0.10"}},
-		"recent ones fill the axis":   {rt.RunAt(at, rt.Stall(rt.Period("-4m", "-3m"))), []string{"etcd/cp-2, info 20.00+20.00"}},
-		"approximate":                 {rt.RunAt(at, rt.Stall(rt.Sometime("-30m", "-15m"))), []string{"etcd/cp-2, info approximate 50.00+25.00"}},
-		"a report without periods":    {rt.RunAt(at, older), []string{"etcd/cp-2, info 50.00+25.00"}},
-		"each member has its own":     {members, []string{"etcd/cp-2, info 25.00+5.00", "etcd/cp-3, info 75.00+5.00"}},
-		"logs add what problems lack": {logged, []string{"etcd/cp-2, info 50.00+5.00", "apiserver, info 25.00+55.00", "apiserver/cp-1, info 25.00+55.00"}},
-		"changes have a lane":         {changed, []string{"etcd/cp-2, info 50.00+5.00", "changes, info 25.00+0.10, info approximate 49.72+50.00"}},
+		"three seconds keep a width":  {rt.RunAt(at, rt.Stall(rt.Period("-15m", "-14m57s"))), []string{"etcd on cp-2, info 75.00+0.10"}},
+		"recent ones fill the axis":   {rt.RunAt(at, rt.Stall(rt.Period("-4m", "-3m"))), []string{"etcd on cp-2, info 20.00+20.00"}},
+		"approximate":                 {rt.RunAt(at, rt.Stall(rt.Sometime("-30m", "-15m"))), []string{"etcd on cp-2, info approximate 50.00+25.00"}},
+		"a report without periods":    {rt.RunAt(at, older), []string{"etcd on cp-2, info 50.00+25.00"}},
+		"each member has its own":     {members, []string{"etcd on cp-2, info 25.00+5.00", "etcd on cp-3, info 75.00+5.00"}},
+		"logs add what problems lack": {logged, []string{"etcd on cp-2, info 50.00+5.00", "kube-apiserver, info 25.00+55.00", "kube-apiserver on cp-1, info 25.00+55.00"}},
+		"changes have a lane":         {changed, []string{"etcd on cp-2, info 50.00+5.00", "changes, info 25.00+0.10, info approximate 49.72+50.00"}},
 		"nothing happened":            {rt.RunAt(at), nil},
 	} {
 		tc.report.LookBack.Since = rt.Noon.Add(-time.Hour)
@@ -101,7 +101,7 @@ func TestEpisodesAreDrawnToScale(t *testing.T) {
 
 func TestManyNodesShareALaneAndAnOldProblemIsCutOff(t *testing.T) {
 	got := drawn(history(histories()["many"]))
-	if len(got) != 7 || !strings.HasPrefix(got[0], "etcd/cp-2, warning 16.62+0.10") || !strings.HasPrefix(got[5], "nodes (30), ") || !strings.HasSuffix(got[6], "critical ongoing 0.00+100.00") {
+	if len(got) != 7 || !strings.HasPrefix(got[0], "etcd on cp-2, warning 16.62+0.10") || !strings.HasPrefix(got[5], "nodes (30), ") || !strings.HasSuffix(got[6], "critical ongoing 0.00+100.00") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -112,7 +112,7 @@ func TestThePageOverTimeDrawsEachEpisodeOnce(t *testing.T) {
 	for _, r := range []*report.Report{rt.RunAt("0s"), rt.RunAt("15m", rt.Stall(first)), rt.RunAt("45m", rt.Stall(first, second)), rt.RunAt("100m")} {
 		runs = append(runs, Run{At: r.StartedAt, Marks: Marks(r)})
 	}
-	if got, want := drawn(betweenRuns(runs)), []string{"etcd/cp-2, info 6.00+3.00, info 30.00+3.00"}; !slices.Equal(got, want) {
+	if got, want := drawn(betweenRuns(runs)), []string{"etcd on cp-2, info 6.00+3.00, info 30.00+3.00"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

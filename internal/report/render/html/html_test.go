@@ -110,7 +110,7 @@ func TestWhatToDoComesFirst(t *testing.T) {
 		}
 	}
 	at := 0
-	for _, want := range []string{"<dt>Fix</dt>", `<nav`, `id="problem-1"`, "Cause and effects", "one by one", `id="problem-2"`, "Pending pods", "Vitals"} {
+	for _, want := range []string{"<dt>Fix</dt>", `<nav`, `id="problem-1"`, "Cause and effects", "Details of ", `id="problem-2"`, "Pending pods", "Vitals"} {
 		i := strings.Index(page[at:], want)
 		if i < 0 {
 			t.Fatalf("%q is not there, or too early", want)
