@@ -197,7 +197,7 @@ func TestABrowserShowsThePage(t *testing.T) {
 			look(t, ctx, write(r), name+"-desk", 1200, "screen", light),
 			look(t, ctx, write(r), name+"-phone", 360, "screen", dark),
 		} {
-			if !strings.Contains(x.words, "etcd/cp-2") || !strings.Contains(x.words, "at some time in this period") {
+			if !strings.Contains(x.words, "etcd on cp-2") || !strings.Contains(x.words, "at some time in this period") {
 				t.Errorf("%s: the page shows no chart", name)
 			}
 		}
