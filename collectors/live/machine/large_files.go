@@ -90,13 +90,18 @@ func (s *Source) largestFiles(ctx context.Context, data host.Place, listsCopies 
 		keep(dir)
 	}
 	ids := walMetadata(s.at(path.Join(data.Path, "member/wal")))
+	protected := []fs.FileInfo{s.infoOf(data.Path, "member/wal")} // under any name
+	if bound != "" {
+		for _, dir := range managedDirs {
+			protected = append(protected, s.infoOf(dir))
+		}
+	}
 	var entered []string // the shallow ones first
 	enter := func(dir string, e fs.DirEntry) bool {
 		info, err := e.Info()
 		isOfEtcd := s.holdsEtcdFiles(dir)
 		isCopy := isOfEtcd && listsCopies && s.isCopyOfMember(dir, data.Path, ids)
-		isThis := func(other string) bool { return s.isSameDirectory(dir, other) }
-		isAlias := isThis(path.Join(data.Path, "member/wal")) || bound != "" && (dir == bound || slices.ContainsFunc(managedDirs, isThis))
+		isAlias := dir == bound || slices.ContainsFunc(protected, func(other fs.FileInfo) bool { return os.SameFile(info, other) })
 		if err != nil || deviceOf(info) != deviceOf(dataDir) || (isOfEtcd && !isCopy) || isAlias || s.holdsWorkloadFiles(dir) {
 			keep(dir)
 			return false
@@ -144,7 +149,7 @@ func (s *Source) wholeOf(mounts []host.MountLine, m host.MountLine, real string)
 
 // holdsEtcdFiles reports whether a directory is the member directory of any etcd, or the --wal-dir of this node's.
 func (s *Source) holdsEtcdFiles(dir string) bool {
-	if wal := s.node().Flag(host.Etcd, "wal-dir", ""); wal != "" && s.isSameDirectory(dir, wal) {
+	if wal := s.node().Flag(host.Etcd, "wal-dir", ""); wal != "" && os.SameFile(s.infoOf(dir), s.infoOf(wal)) {
 		return true
 	}
 	if !strings.HasPrefix(path.Base(dir), "member") { // a recovery sets it aside under a longer name
@@ -154,11 +159,10 @@ func (s *Source) holdsEtcdFiles(dir string) bool {
 	return err == nil
 }
 
-// isSameDirectory also recognises a directory that is mounted in two places.
-func (s *Source) isSameDirectory(a, b string) bool {
-	first, _ := os.Stat(s.at(a))
-	second, _ := os.Stat(s.at(b))
-	return os.SameFile(first, second)
+// infoOf returns the file at a path on the node, for [os.SameFile]. It is nil if the file cannot be read.
+func (s *Source) infoOf(parts ...string) fs.FileInfo {
+	info, _ := os.Stat(s.at(path.Join(parts...)))
+	return info
 }
 
 // workloadMarks are entries of the root directories of containerd, Docker, CRI-O, the kubelet and Longhorn.
@@ -175,12 +179,8 @@ func (s *Source) holdsWorkloadFiles(dir string) bool {
 // isCopyOfMember reports whether a member directory has this member's IDs. One in or beside the data directory does not
 // count, since it is usually what a restore or a move has set aside, and may have writes that exist nowhere else.
 func (s *Source) isCopyOfMember(member, dataDir string, ids []byte) bool {
-	stat := func(parts ...string) fs.FileInfo {
-		info, _ := os.Stat(s.at(path.Join(parts...)))
-		return info
-	}
-	isNear := os.SameFile(stat(member, ".."), stat(dataDir)) || os.SameFile(stat(member, "../.."), stat(dataDir, ".."))
-	if isNear || os.SameFile(stat(member), stat(dataDir, "member")) {
+	isNear := os.SameFile(s.infoOf(member, ".."), s.infoOf(dataDir)) || os.SameFile(s.infoOf(member, "../.."), s.infoOf(dataDir, ".."))
+	if isNear || os.SameFile(s.infoOf(member), s.infoOf(dataDir, "member")) {
 		return false
 	}
 	return len(ids) > 0 && bytes.Equal(ids, walMetadata(s.at(path.Join(member, "wal"))))
