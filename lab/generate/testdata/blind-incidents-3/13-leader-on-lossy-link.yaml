@@ -1,10 +1,9 @@
-title: etcd's leader is behind a link that loses packets
+title: etcd's leader is behind a slow link
 procedure: >
-  The network port that carries cp-2's peer traffic has become faulty. It loses one in six of the packets that it receives, but spares
-  the smallest, such as bare TCP acknowledgements. Its heartbeats get out and enough answers arrive, so cp-2 stays the leader. The reads
-  and writes that the other two members forward to it, and their answers to its own messages, wait for retransmissions. Those two
-  reach each other well.
-source: https://github.com/etcd-io/etcd/issues/13665
+  After a line failed, the network that carries cp-2's peer traffic switched to a distant backup route. A round trip to either other
+  member now takes 300 ms. Nothing is lost and the heartbeats arrive steadily, so cp-2 stays the leader. Every write and quorum read
+  needs that route, twice if it starts at another member, so API requests take 0.6 s or more. The other two reach each other well.
+source: https://github.com/etcd-io/etcd/issues/11836
 nodes: 3
 repairable: true
 conditions:
@@ -26,41 +25,85 @@ run:
       until etcdctl move-leader "$id"; do sleep 2; done
   - node: cp-2
     script: |
-      # These rules stand for the faulty port. The leader steps down if it hears from neither follower for 1 s. TCP retransmits after
-      # about 0.2, 0.6 and 1.4 s, so such a silence needs two timed retransmissions in a row to fail, which random loss soon brings about.
-      # Here each follower's stream has a counter almost to itself, so the five packets after a lost one arrive.
-      # Keep the period even: a read sends a request and a heartbeat's answer in turn, and only a lost request holds it up for long.
+      # A controller manager uses its own node's API server. One that is active on cp-2 would stay slow under any etcd leader.
+      holder() { kubectl --request-timeout=10s -n kube-system get lease kube-controller-manager -o jsonpath='{.spec.holderIdentity}'; }
+      if [[ $(holder) == cp-2_* ]]; then
+        mv /etc/kubernetes/manifests/kube-controller-manager.yaml /root/
+        until [[ $(holder) == cp-[13]_* ]]; do sleep 2; done
+        mv /root/kube-controller-manager.yaml /etc/kubernetes/manifests/
+        until kubectl -n kube-system wait --for=condition=Ready pod/kube-controller-manager-cp-2 --timeout=10s; do sleep 2; done
+      fi
+  - node: cp-2
+    script: |
+      # This program and the rules stand for the long route, because the kernel has no netem. Perl comes from the host's /usr.
+      # A steady delay leaves no silence that could start an election. A transfer of the leadership needs up to one round trip, and is
+      # abandoned after 1 s. Only incoming packets wait: outgoing ones would count against their socket's limit, and throttle it.
+      mkdir -p /opt/platform
+      cat >/opt/platform/peer-link.pl <<'END'
+      # Holds each packet of a netfilter queue for 300 ms, and keeps their order.
+      use strict;
+      use POSIX ();
+      my ($queue, $delay) = (23, 0.3);
+      my ($AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER) = (16, 3, 12);
+      my ($PACKET, $CONFIG, $VERDICT_BATCH) = (0x300, 0x302, 0x303);
+      my $hz = POSIX::sysconf(POSIX::_SC_CLK_TCK());
+      sub now { (POSIX::times())[0] / $hz }
+      socket(my $netlink, $AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER) or die "socket: $!";
+      sub request {
+        my ($type, %attributes) = @_;
+        my $body = pack 'CCn', 0, 0, $queue;
+        $body .= pack 'SSa*x!4', 4 + length $attributes{$_}, $_, $attributes{$_} for keys %attributes;
+        send($netlink, pack('LSSLL', 16 + length $body, $type, 1, 0, 0) . $body, 0) or die "send: $!";
+      }
+      # Bind the queue, copy only metadata, hold up to 65535 packets, and let packets pass instead of dropping them on overflow.
+      request($CONFIG, 1 => pack('Cxn', 1, 0), 2 => pack('NC', 0, 1), 3 => pack('N', 65535), 4 => pack('N', 1), 5 => pack('N', 1));
+      vec(my $sockets = '', fileno $netlink, 1) = 1;
+      my @held;
+      while (1) {
+        my ($now, $id) = now();
+        $id = (shift @held)->{id} while @held && $held[0]{due} <= $now;
+        # Accept all packets up to this one.
+        request($VERDICT_BATCH, 2 => pack('NN', 1, $id)) if defined $id;
+        select(my $ready = $sockets, undef, undef, @held ? $held[0]{due} - $now + 0.001 : undef) > 0 or next;
+        sysread($netlink, my $message, 65536) or next;
+        # A packet's first attribute starts with its ID.
+        my ($type, $packet) = unpack 'x4 S x18 N', $message;
+        push @held, { id => $packet, due => now() + $delay } if $type == $PACKET;
+      }
+      END
+      systemd-run --unit=peer-link --description='Peer link' --collect -p Restart=always nice -n -15 perl /opt/platform/peer-link.pl
       for peer in 10.88.0.11 10.88.0.13; do
-        for side in --sport --dport; do
-          iptables -w -I INPUT -i eth0 -s $peer -p tcp $side 2380 -m length --length 100:65535 \
-            -m statistic --mode nth --every 6 --packet 0 -j DROP
-        done
+        iptables -w -t mangle -I INPUT -s $peer -p tcp -m multiport --ports 2380 -j NFQUEUE --queue-num 23 --queue-bypass
       done
       sleep 30
+      systemctl is-active peer-link
+      curl -sf -m 10 http://127.0.0.1:2381/metrics | grep -x 'etcd_server_is_leader 1'
 works:
   - node: cp-1
     script: |
-      etcdctl() {
-        crictl exec "$(crictl ps -q --name '^etcd$' | head -n 1)" etcdctl --endpoints=https://127.0.0.1:2379 \
-          --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt \
-          --key=/etc/kubernetes/pki/etcd/healthcheck-client.key "$@"
+      # Small writes through the API servers of cp-1 and cp-3, whose own links are good. They normally take about 15 ms, and at least
+      # 600 ms under the fault. At each server, three must take less than 300 ms before five have failed or taken longer.
+      dir=$(mktemp -d)
+      trap 'rm -r "$dir"' EXIT
+      awk '$1 ~ /^client-(certificate|key)-data:$/ { print $2 }' /etc/kubernetes/admin.conf | base64 -d >"$dir/admin.pem"
+      write() {
+        curl -sSf -m 5 -o /dev/null -w '%{time_appconnect} %{time_total}' --cacert /etc/kubernetes/pki/ca.crt --cert "$dir/admin.pem" \
+          -X PATCH -H 'Content-Type: application/apply-patch+yaml' \
+          -d "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"heartbeat\"},\"data\":{\"at\":\"$(date +%s%N)\"}}" \
+          "https://$1:6443/api/v1/namespaces/default/configmaps/heartbeat?fieldManager=heartbeat&force=true"
       }
-      another_member_leads() {
-        leader=$(etcdctl endpoint status -w json | grep -oE '"leader":[1-9][0-9]*') || return 1
-        members=$(etcdctl member list) || return 1
-        echo "$members" | grep -E "^0*$(printf %x "${leader#*:}"), " | grep -qv ', cp-2, '
-      }
-      # Each request is a quorum read through cp-1, whose own link is good. They normally take a few milliseconds.
-      # Under the fault, up to half of them wait for as much as 100 ms, until a later packet shows TCP the loss.
-      for attempt in 1 2; do
-        times=$(timeout 15 curl -sf --fail-early -o /dev/null -w '%{time_total}\n' 'http://127.0.0.1:2381/health?n=[1-200]') || continue
-        slow=$(echo "$times" | awk '$1 > 0.015 { n++ } END { print n + 0 }')
-        echo "$slow of 200 quorum reads took more than 15 ms"
-        if [ "$slow" -lt 20 ]; then exit 0; fi
-        # With another leader, no read needs the faulty port. The delay is then the busy machine's, and finishing in time is enough.
-        if another_member_leads; then exit 0; fi
+      for server in 10.88.0.11 10.88.0.13; do
+        fast=0 slow=0
+        while [ $fast -lt 3 ]; do
+          if times=$(write $server) &&
+            echo "$times" | awk -v server=$server '{ ms = ($2 - $1) * 1000; printf "a write through %s took %d ms\n", server, ms; exit (ms >= 300) }'; then
+            fast=$((fast + 1))
+          else
+            slow=$((slow + 1))
+          fi
+          [ $slow -lt 5 ] || exit 1
+        done
       done
-      exit 1
 undo:
   - node: cp-1
     script: |
@@ -76,8 +119,7 @@ undo:
   - node: cp-2
     script: |
       for peer in 10.88.0.11 10.88.0.13; do
-        for side in --sport --dport; do
-          iptables -w -D INPUT -i eth0 -s $peer -p tcp $side 2380 -m length --length 100:65535 \
-            -m statistic --mode nth --every 6 --packet 0 -j DROP || true
-        done
+        iptables -w -t mangle -D INPUT -s $peer -p tcp -m multiport --ports 2380 -j NFQUEUE --queue-num 23 --queue-bypass || true
       done
+      systemctl stop peer-link || true
+      rm -f /opt/platform/peer-link.pl
