@@ -25,3 +25,6 @@ const RestartManager = "kubectl-rollout"
 
 // PodSecurityLabel sets the Pod Security level that a namespace enforces.
 const PodSecurityLabel = "pod-security.kubernetes.io/enforce"
+
+// DefaultClassAnnotation is "true" on the default StorageClass.
+const DefaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"

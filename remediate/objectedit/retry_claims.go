@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // A write of a claim makes the volume controller give it the default class at once, and not at its next resync in up to 15 seconds.
@@ -58,7 +60,7 @@ func (r *Retry) addClaims(ctx context.Context) {
 func (r *Retry) hasDefaultClass(ctx context.Context) bool {
 	classes, _ := listAll[storagev1.StorageClass](ctx, r.api, "/apis/storage.k8s.io/v1/storageclasses") // without them, nothing is awaited
 	return slices.ContainsFunc(classes, func(c storagev1.StorageClass) bool {
-		return c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true"
+		return c.Annotations[kube.DefaultClassAnnotation] == "true"
 	})
 }
 

@@ -56,7 +56,9 @@ type Change struct {
 	further []Change
 	// frees are the workloads that it gets running. It is empty if that is unproved, or if the summary names the only one.
 	frees []Workload
-	// leavesObstacle says that something else would still keep the pod off the nodes.
+	// reach says which other claims a change for one claim can serve.
+	reach claimReach
+	// leavesObstacle says that something else would or may still hold the pod up.
 	leavesObstacle bool
 
 	restores      bool // it undoes what closed a node that is meant for the pod

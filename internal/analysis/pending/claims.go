@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
@@ -77,17 +78,21 @@ func (g *grouper) provisioner(namespace, name string) string {
 	return ""
 }
 
-const isDefaultClass = "storageclass.kubernetes.io/is-default-class"
-
 // markDefault returns the change that makes a StorageClass the default, for a claim that names none. The controller manager
 // then assigns it to all such claims, since Kubernetes 1.28.
 func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool) {
 	if claim.Spec.StorageClassName != nil || claim.Spec.VolumeName != "" || claim.Spec.Selector != nil {
 		return Change{}, false
 	}
+	wouldLoseData := func(c *corev1.PersistentVolumeClaim) bool { // it would get an empty volume
+		return c.Spec.StorageClassName == nil && c.Status.Phase == corev1.ClaimPending && len(g.formerVolumes(c)) > 0
+	}
+	if slices.ContainsFunc(g.in.World.PersistentVolumeClaims, wouldLoseData) {
+		return Change{}, false
+	}
 	var usable []string
 	for _, class := range g.in.World.StorageClasses {
-		if class.Annotations[isDefaultClass] == "true" {
+		if class.Annotations[kube.DefaultClassAnnotation] == "true" {
 			return Change{}, false
 		}
 		if g.canServe(class, claim) {
@@ -100,9 +105,9 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	slices.SortFunc(usable, func(a, b string) int { return cmp.Or(g.likelihood(b)-g.likelihood(a), cmp.Compare(a, b)) })
 	summary := "make StorageClass " + usable[0] + " the default; every claim that names no class then gets it, and keeps it"
 	c := Workload{Kind: "StorageClass", Name: usable[0]}.edits(summary, effect.Cost{Undo: effect.Journal},
-		podedit.Set("metadata.annotations"+podedit.Key(isDefaultClass), `"true"`)).thenRetryClaims()
+		podedit.Set("metadata.annotations"+podedit.Key(kube.DefaultClassAnnotation), `"true"`)).thenRetryClaims()
 	if len(usable) > 1 { // a guess is no step of a plan
-		c = decide(summary, sh("kubectl annotate storageclass %s %s --overwrite", usable[0], isDefaultClass+"=true")).
+		c = decide(summary, sh("kubectl annotate storageclass %s %s --overwrite", usable[0], kube.DefaultClassAnnotation+"=true")).
 			when("it is the right one of " + checks.List(usable, 4))
 	}
 	isStatic := func(v *corev1.PersistentVolume) bool {
@@ -111,7 +116,10 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	if slices.ContainsFunc(g.in.World.PersistentVolumes, isStatic) {
 		c = c.unless("the claim is meant for an existing volume")
 	}
-	c.Harm = fit.Others
+	hasFewVolumes := func(class *storagev1.StorageClass) bool {
+		return class.Name == usable[0] && class.Provisioner == noProvisioner
+	}
+	c.Harm, c.reach, c.leavesObstacle = fit.Others, allClaims, slices.ContainsFunc(g.in.World.StorageClasses, hasFewVolumes)
 	return c, true
 }
 
@@ -143,7 +151,7 @@ func (g *grouper) likelihood(class string) int {
 func (g *grouper) copyClass(claim *corev1.PersistentVolumeClaim) (Change, bool) {
 	missing := *claim.Spec.StorageClassName
 	classes := slices.DeleteFunc(slices.Clone(g.in.World.StorageClasses), func(class *storagev1.StorageClass) bool {
-		return len(g.in.World.StorageClasses) > 1 && class.Annotations[isDefaultClass] != "true"
+		return len(g.in.World.StorageClasses) > 1 && class.Annotations[kube.DefaultClassAnnotation] != "true"
 	})
 	_, areVolumesUnread := g.in.World.Unread[fit.PersistentVolumes]
 	isOfMissing := func(v *corev1.PersistentVolume) bool { return v.Spec.StorageClassName == missing }
@@ -159,7 +167,7 @@ func (g *grouper) copyClass(claim *corev1.PersistentVolumeClaim) (Change, bool) 
 	summary := fmt.Sprintf("create StorageClass %s as a copy of %s, because a claim's class cannot be changed", missing, original)
 	cost := effect.Cost{Undo: effect.Journal, GivesUp: "what " + missing + " was meant to offer beyond " + original + ", such as replication"}
 	c := Workload{Kind: "StorageClass", Name: missing}.edits(summary, cost, edit.Change{Op: edit.CopyFrom, Name: original})
-	c.Harm = fit.Others
+	c.Harm, c.reach = fit.Others, allClaims
 	return c.when("the volumes of " + original + " suit the workload"), true
 }
 
@@ -185,17 +193,7 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	if claim == nil {
 		return Change{}, false
 	}
-	nearest := fit.Nearest{Claim: claim}
-	for _, v := range g.in.World.PersistentVolumes {
-		nearest.Add(v)
-	}
-	if volume, former := nearest.Released(); former != nil && (g.provisioner(namespace, name) == "" || claim.Spec.VolumeName != "") {
-		// A claim of the same name may have been deleted to be rid of the data, or by the namespace's last tenant.
-		c := Workload{Kind: "PersistentVolume", Name: volume}.edits(
-			fmt.Sprintf("give the Released volume %s to %s; it still has the data of the deleted claim %s/%s", volume, claimNamed(namespace, name), former.Namespace, former.Name),
-			effect.Cost{}, podedit.Set("spec.claimRef", podedit.JSON(corev1.ObjectReference{Namespace: namespace, Name: name})),
-		).unless("the data that is still on the volume is stale or belongs to another workload")
-		c.Harm = fit.NoHarm
+	if c, ok := g.giveReleased(claim); ok {
 		return c, true
 	}
 	if c, ok := g.markDefault(claim); ok {

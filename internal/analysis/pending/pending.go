@@ -40,6 +40,8 @@
 // The repair of a problem is built from all its victims (shared.go). A workload with more obstacles than the others, or
 // one that has waited far longer, is left out. Of the other workloads' first changes, the one that most of them need wins.
 // If a rollout is known to have blocked a workload, only its changes and those that reopen nodes are counted.
+// Pods that fail to start for one reason are treated in the same way. A change for a claim is extended to the other claims
+// that need it (shared_claims.go).
 //
 // Nodes are reopened by taking back one operation: a cordon or a taint that was put on them within ten minutes
 // (operations.go). The model tries each operation for every waiting workload (closures.go). A workload that began to wait

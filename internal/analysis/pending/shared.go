@@ -131,14 +131,16 @@ const (
 // Repair returns the group whose first change is the best repair for all workloads that wait like an example.
 // Which of their pods is the example does not matter. advise completes the changes of one workload.
 func (t Table) Repair(example Group, advise func(Group) Group) Group {
-	if example.refused != nil {
+	switch {
+	case example.refused != nil:
 		return choose(t.rejectedLike(example), advise)
-	}
-	// The scheduler's message does not say which claim a pod waits for, or who has displaced it.
-	isOwnMatter := example.displacer != nil || example.pod.Cause != pods.Unschedulable ||
-		slices.ContainsFunc(example.Reasons, func(k pods.Kind) bool { return k == pods.Volume || k == pods.Claim })
-	if isOwnMatter || example.Turn != Unschedulable && !example.fitsNow {
-		return advise(example)
+	case example.Failing():
+		return choose(t.failingLike(example), advise)
+	case slices.Contains(example.Reasons, pods.Volume):
+		return t.grouper.coverClaims(advise(example))
+	case example.displacer != nil, example.pod.Cause != pods.Unschedulable, slices.Contains(example.Reasons, pods.Claim),
+		example.Turn != Unschedulable && !example.fitsNow:
+		return advise(example) // its change edits no workload, or the scheduler's message does not say which pods share it
 	}
 	victims := t.grouper.victimsLike(example)
 	if example.Turn == Unschedulable && areAllClosed(example.pod.Said.Reasons) {
@@ -241,6 +243,31 @@ func (t Table) rejectedLike(example Group) (groups []Group) {
 		}
 	}
 	return groups
+}
+
+// failingLike returns the example, and then a group for each other workload of its namespace whose pods fail to start for the
+// same reason. The kubelet has the same words for another team's mistake.
+func (t Table) failingLike(example Group) []Group {
+	all := []Group{example}
+	for _, w := range t.grouper.waitersBy(pods.Starting) {
+		isListed := func(x Group) bool { return x.workload() == workloadOf(w.Namespace, w.Name, w.Owner) }
+		isNear := w.Namespace == example.pod.Namespace && w.Owner.Kind != "Node"
+		if len(all) < mostScheduled && isNear && !slices.ContainsFunc(all, isListed) && t.grouper.of(w).key == example.key {
+			group, _ := t.Advise(w.ID())
+			all = append(all, group)
+		}
+	}
+	isChronic := func(x Group) bool { return controllers.IsChronicBeside(x.Oldest.Duration(), example.Oldest.Duration()) }
+	return slices.DeleteFunc(all, isChronic)
+}
+
+// waitersBy returns the pods that wait for one cause, in the order of their names.
+func (g *grouper) waitersBy(cause pods.Cause) []pods.Waiter {
+	all := slices.DeleteFunc(slices.Clone(g.in.Waiters.Pods), func(w pods.Waiter) bool { return w.Deleting || w.Cause != cause })
+	slices.SortFunc(all, func(a, b pods.Waiter) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return all
 }
 
 // choose ranks the first changes of some workloads by how many of them need that sort of change. It returns the group

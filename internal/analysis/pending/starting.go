@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/model/fit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -196,9 +197,11 @@ func startAdvice(x Group, s subject) Change {
 		if x.pod.Init {
 			list = "initContainers"
 		}
-		return s.patch("run container "+x.pod.Container+" of "+s.holder()+" as user "+unprivilegedUser+", because it may not run as root",
-			podedit.Set(list+"[name="+x.pod.Container+"].securityContext.runAsUser", unprivilegedUser)).
-			unless("the image works only as root, or the files on its volumes belong to another user").after("read the kubelet's error", events)
+		c := s.patch("run container "+x.pod.Container+" of "+s.holder()+" as user "+unprivilegedUser+", because it may not run as root",
+			podedit.Set(list+"[name="+x.pod.Container+"].securityContext.runAsUser", unprivilegedUser))
+		c.Harm, c.leavesObstacle = fit.PodOnly, true // the kubelet names one container at a time
+		return c.unless("the image of "+s.holder()+" works only as root, or the files on its volumes belong to another user").
+			after("read the kubelet's error", events)
 	case x.pod.Init && x.pod.Exit != 0:
 		return decide(x.stall.fix).after("read the log of "+x.pod.Container, s.kubectl("logs %s -c %s --tail=50", s.podName(), x.pod.Container))
 	case x.stall.cause == condition.SandboxFailing || x.stall.cause == condition.CNINotReady:

@@ -68,7 +68,7 @@ func summarize(object objects.Object) (details []string) {
 		add("%d disruptions allowed", o.Status.DisruptionsAllowed)
 	case *storagev1.StorageClass:
 		add("provisioner %s", o.Provisioner)
-		if o.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" {
+		if o.Annotations[kube.DefaultClassAnnotation] == "true" {
 			add("the default")
 		}
 	case *schedulingv1.PriorityClass:

@@ -252,11 +252,10 @@ func (t *Tracer) defaultClass(namespace, name string) []origin.Origin {
 	if !ok || claim.Spec.StorageClassName == nil || !managed("spec.accessModes") || managed("spec.storageClassName") {
 		return nil
 	}
-	const annotation = "storageclass.kubernetes.io/is-default-class"
 	class := t.get(storageClass, "", *claim.Spec.StorageClassName)
-	if class == nil || class.GetAnnotations()[annotation] != "true" {
+	if class == nil || class.GetAnnotations()[kube.DefaultClassAnnotation] != "true" {
 		return nil
 	}
 	effect := "is the default class, and claim " + namespace + "/" + name + " named none"
-	return []origin.Origin{storageClass.origin(class, "metadata.annotations."+annotation, effect)}
+	return []origin.Origin{storageClass.origin(class, "metadata.annotations."+kube.DefaultClassAnnotation, effect)}
 }

@@ -36,6 +36,9 @@ func (n *Nearest) Add(v *v1.PersistentVolume) {
 		return // it was never meant for this claim
 	case taken != "":
 		why, distance = slices.Insert(why, 0, taken), 100 // any free volume is nearer
+		if r := v.Spec.ClaimRef; r != nil && r.Namespace == c.Namespace && r.Name == c.Name {
+			distance-- // it has the data of the claim's predecessor
+		}
 	case len(why) == 0 && len(c.Spec.Resources.Requests) == 0:
 		why = []string{offer(v)}
 	}
