@@ -27,7 +27,7 @@ func identify(d diagnose.Diagnosis, entities *entity.List) (present, ended []ide
 	}
 	var ids []identities
 	for i, whole := range identity.Assign(all, entities) {
-		var symptoms []checks.Finding
+		symptoms := identity.FormerOf(append([]checks.Finding{problems[i].Root}, problems[i].Siblings...))
 		for _, s := range problems[i].Symptoms {
 			if s.Status != checks.Unknown {
 				symptoms = append(symptoms, s.Finding)

@@ -10,6 +10,7 @@ import (
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/operator"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -37,6 +38,7 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 			f.Revise().Attach(x.as(FailingBackend, cause))
 		case found && x.explains(cause):
 			x.blame(f, cause)
+			f.Revise().Attach(identity.Followed{From: x.finding})
 			adoptWorkload(findings, f, x.Workload.Ref)
 			x.deferToNodes(findings, f, cause)
 			f.Revise().Attach(x.as(x.roleAsCause(), cause))

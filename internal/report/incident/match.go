@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -13,18 +12,10 @@ import (
 
 // explains reports whether a later problem is an earlier one, which has gone, with another diagnosis.
 func explains(was, is report.Problem) bool {
-	isFirstSign := isSymptomOnly(was) || haveSameOwner(was, is)
+	isFollowedUp := was.Check == is.Check && was.Target.Is(is.Target) // as from a waiting pod to its provisioner
+	isFirstSign := isSymptomOnly(was) || haveSameOwner(was, is) || isFollowedUp
 	areUnsure := was.Confidence != diagnose.Confirmed && is.Confidence != diagnose.Confirmed
-	return isEffectOf(is, was) || (isEffectOf(was, is) && isFirstSign) || (areUnsure && intersect(was.Effects, is.Effects)) || isSameFinding(was, is)
-}
-
-// isSameFinding reports whether one check has the same cause for the same named target, and only the owner differs. For example, a
-// provisioner owns the problem while it is down, and the waiting pod does until its volume is made. The targets of unschedulable pods
-// pass from one workload to another.
-func isSameFinding(a, b report.Problem) bool {
-	cause := a.Identity.Cause
-	isNamed := a.ID != "" && a.Target.Name != "" && cause.Condition() != condition.PodsUnschedulable
-	return isNamed && a.Check == b.Check && a.Target.Is(b.Target) && cause == b.Identity.Cause
+	return isEffectOf(is, was) || (isEffectOf(was, is) && isFirstSign) || (areUnsure && intersect(was.Effects, is.Effects))
 }
 
 func isNoWorse(s, than checks.Status) bool { return s.Severity() <= than.Severity() }

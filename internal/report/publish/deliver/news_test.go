@@ -135,6 +135,8 @@ func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 	noVolume := func(owner string) report.Problem {
 		return problemOf("scheduler-unschedulable-pods", "pods/provisioner/disks", warning, "csi-driver-missing", condition.Ref{Kind: identity.KindWorkload, Name: owner})
 	}
+	provisionerDown := noVolume("provisioner")
+	provisionerDown.Effects = noVolume("db").AllParts()
 	for name, tt := range map[string]struct {
 		stored []report.Problem
 		runs   []scheduledRun
@@ -147,7 +149,12 @@ func TestAnIncidentIsAnnouncedOnce(t *testing.T) {
 		},
 		"a pod still waits after its provisioner is back": {
 			nil,
-			[]scheduledRun{seeing(noVolume("provisioner")), seeing(noVolume("db")), seeing()},
+			[]scheduledRun{seeing(provisionerDown), seeing(noVolume("db")), seeing()},
+			[]string{"NEW", "", "ENDED"},
+		},
+		"a waiting pod leads to its provisioner": {
+			nil,
+			[]scheduledRun{seeing(noVolume("db")), seeing(provisionerDown), seeing()},
 			[]string{"NEW", "", "ENDED"},
 		},
 		"a second workload": {
