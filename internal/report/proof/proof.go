@@ -1,10 +1,11 @@
 // Package proof says whether a repair has ended a problem. A proof is a set of tests that fail before the repair and
-// must pass after it. There are five kinds:
+// must pass after it. There are six kinds:
 //
 //   - A finding ends, such as a Lease that is not renewed or a namespace that is not deleted (findings.go).
 //   - A function works, such as scheduling. Where it can, ktriage tries it with a test pod (functions.go).
 //   - The pods that were held up move on (victims.go).
 //   - A latency is back near its usual value (latency.go).
+//   - The instances that did not take over from a failed leader work too (standbys.go).
 //   - The room that was made in etcd lasts (growth.go).
 //
 // The tests alone give the result. Other problems of a later report only explain a test that fails.
@@ -46,6 +47,8 @@ type Proof struct {
 	IsOfNodes bool `json:"isOfNodes,omitempty"`
 	// KubeletsReconnect says that the API server was down. Each kubelet then comes back at its own time.
 	KubeletsReconnect bool `json:"kubeletsReconnect,omitempty"`
+	// Standbys are the instances of a component without a leader whose fault the run has not seen.
+	Standbys []Standby `json:"standbys,omitempty"`
 	// Began is when the problem was first seen.
 	Began time.Time `json:"began,omitzero"`
 
@@ -82,6 +85,7 @@ func Of(rep *report.Report, p report.Problem) Proof {
 	x.addFunctions(rep, p, stopped)
 	x.addLatency(p)
 	x.addGrowth(p)
+	x.addStandbys(rep, p)
 	x.addFindings(rep, p)
 	return x
 }

@@ -365,3 +365,44 @@ func TestABypassedWebhookIsAnImprovement(t *testing.T) {
 	expect(t, "it fails open", x, at(0).problem("no-backend", "webhook").with(ofWebhook(checks.Warning)), Improved, "no-backend", admitted)
 	expect(t, "it still rejects", x, at(0).problem("no-backend", "webhook").with(ofWebhook(checks.Critical)), NotFixed, "no-backend", admitted)
 }
+
+func TestARepairOfOneInstanceLeavesTheStandbysThatDidNotTakeOver(t *testing.T) {
+	instance := func(node string) collectors.Target {
+		return collectors.Target{Component: collectors.Controllers, Name: node}
+	}
+	outage := func(viewpoints ...string) Proof {
+		return at(-time.Minute).problem("wrong-server", "drift").function(function.Reconcile, function.Fails).with(func(r *report.Report) {
+			r.Viewpoints = viewpoints
+			r.Problems[0].Subject = condition.Ref{Kind: condition.RefProcess, Program: condition.Controllers, Node: "cp-1"}
+			r.Problems[0].Symptoms = []report.Symptom{{Check: "no-leader", Status: checks.Critical, Condition: condition.LeaseNotRenewed}}
+			r.Components = []report.ComponentStatus{{Component: collectors.Controllers, Instances: []report.Instance{
+				{Target: instance("cp-1"), Node: "cp-1", State: report.Responding},
+				{Target: instance("cp-2"), Node: "cp-2", State: report.Responding},
+				{Target: instance("cp-3"), Node: "cp-3", State: report.Down},
+			}}}
+		}).proof(t)
+	}
+	for name, tt := range map[string]struct {
+		proof   Proof
+		standby checks.Status
+		want    Verdict
+	}{
+		"it is still unknown":        {outage("cp-1"), checks.Unknown, Improved},
+		"it sends no request":        {outage("cp-1"), checks.OutOfScope, Improved},
+		"somebody has repaired it":   {outage("cp-1"), checks.OK, Fixed},
+		"the run has seen its files": {outage("cp-1", "cp-2"), checks.Unknown, Fixed},
+	} {
+		after := at(time.Minute).finding("drift", checks.OK).finding("no-leader", checks.OK).with(func(r *report.Report) {
+			r.Findings = append(r.Findings, report.Finding{Check: "kcm-down", Target: instance("cp-2"), Status: checks.OK})
+			r.Findings = append(r.Findings, report.Finding{Check: "kcm-client-errors", Target: instance("cp-2"), Status: tt.standby})
+		})
+		got := tt.proof.Judge(Observation{Report: &after.Report, Repaired: repaired, Canaries: []canary.Result{canaryUpTo(canary.Created, canary.Done)}})
+		if got.Verdict != tt.want {
+			t.Errorf("%s: got %s with %q, want %s", name, got.Verdict, got.Evidence, tt.want)
+		}
+		const left = "kube-controller-manager on cp-2 did not take over during the outage, and is not seen to work now"
+		if tt.want == Improved && (got.Evidence[0] != left || got.OtherNode() != "cp-2" || got.Restored != "controllers act on changes") {
+			t.Errorf("%s: got %q, the node %q and %q", name, got.Evidence, got.OtherNode(), got.Restored)
+		}
+	}
+}

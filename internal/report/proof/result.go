@@ -83,6 +83,8 @@ type Result struct {
 	Verdict Verdict
 	// Evidence has the clauses of the tests that decide, the most telling one first.
 	Evidence []string
+	// Restored says what works again, if an outage has ended but the problem is only improved.
+	Restored string
 	// Remaining is the problem of the report that makes a test fail. It may be nil, or another than the repaired one.
 	Remaining *report.Problem
 	// IsCauseGone says that the repair has done its part, although a test fails.
@@ -96,7 +98,8 @@ type Result struct {
 
 // Judge makes the tests.
 func (x Proof) Judge(seen Observation) Result {
-	tests := slices.Concat(x.testLatency(seen), x.testVictims(seen), x.testFunctions(seen), x.testFindings(seen), x.testGrowth(seen))
+	tests := slices.Concat(x.testLatency(seen), x.testVictims(seen), x.testFunctions(seen), x.testFindings(seen),
+		x.testStandbys(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
 	r := Result{Tests: tests}
 	switch {
@@ -108,6 +111,9 @@ func (x Proof) Judge(seen Observation) Result {
 		r.decide(CannotTell, Pending, Unseen)
 	case r.has(Better):
 		r.decide(Improved, Better)
+		if i := slices.IndexFunc(tests, func(t Test) bool { return t.Kind == OfFunction && t.State == Passes }); i >= 0 && x.IsOutage {
+			r.Restored = tests[i].Text
+		}
 	case r.has(Passes) && isCovered(tests):
 		r.decide(Fixed, Passes)
 	default:
@@ -120,7 +126,7 @@ func (r Result) has(s State) bool {
 	return slices.ContainsFunc(r.Tests, func(t Test) bool { return t.State == s })
 }
 
-// OtherNode returns a node that was not repaired, and on which a test pod has failed. It is empty if there is none.
+// OtherNode returns a node that was not repaired, and that has the fault too, such as one on which a test pod has failed. It is empty if there is none.
 func (r Result) OtherNode() (node string) {
 	for _, t := range r.Tests {
 		node = cmp.Or(node, t.otherNode)

@@ -130,6 +130,8 @@ func Verdict(s *layout.Screen, x proof.Proof, r proof.Result, after *report.Repo
 		headline += " (" + checks.Span(max(r.Took, time.Second).Round(time.Second)) + ")"
 	case r.Verdict == proof.CannotTell:
 		headline, rest = "Nothing shows that the problem is gone", r.Evidence
+	case r.Restored != "":
+		headline, rest = layout.Capitalize(r.Restored)+" again, but a part of the problem is left", r.Evidence
 	case r.IsCauseGone:
 		headline, rest = "The plan has done its part, but another fault is in the way", nil
 	case r.Remaining != nil:
