@@ -74,7 +74,7 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 	if err := x.acceptRisk(ctx, e.Risk); err != nil {
 		return err
 	}
-	e.Detail = x.objectDetail()
+	e.Detail, e.IsDryRun = x.objectDetail(), x.DryRun
 	if x.isStep() {
 		e.Pace = objectedit.BeforeProof
 	}

@@ -22,6 +22,7 @@
 //     label.
 //
 // A pause of Argo CD or Flux changes no pod, so neither a rollout nor the exercises below are part of its verification.
+// If a plan edits an object next, the pause is not tested against what worked before either.
 //
 // An undo of a workload is not verified if its rollout stalls for 30 seconds or is incomplete at the timeout.
 //

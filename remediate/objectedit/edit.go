@@ -30,6 +30,8 @@ type Edit struct {
 	Risk   string
 	Detail Detail
 	Pace   Pace
+	// IsDryRun spares the preview the signs, each of which waits for a slow webhook.
+	IsDryRun bool
 
 	isGenerated      bool // the new content differs each time that the edit is planned
 	restoresDefaults bool // the objects grant only what the default RBAC policy does
@@ -253,7 +255,7 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	if e.Risk != "" {
 		p.Notes = append(p.Notes, "WARNING: "+e.Risk)
 	}
-	if d == txn.Forward {
+	if d == txn.Forward && !e.IsDryRun {
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
 	}
 	return p, e.update()

@@ -1,8 +1,13 @@
 package objectedit
 
 import (
+	"net/http"
+	"path"
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 func TestOnlyAnEditThatActsAtOnceIsWatchedBrieflyInAPlan(t *testing.T) {
@@ -27,5 +32,37 @@ func TestOnlyAnEditThatActsAtOnceIsWatchedBrieflyInAPlan(t *testing.T) {
 	changed := Edit{Pace: BeforeEdit, record: record{Objects: []*object{{Before: parse(t, webhook), After: parse(t, webhook)}}}}
 	if got := changed.holdTime(); got != settle/10 {
 		t.Errorf("a webhook that is changed and not deleted: got %s", got)
+	}
+}
+
+// Each sign that creates an object waits for a slow webhook.
+func TestOnlyAnEditThatCanDoHarmTakesTheSigns(t *testing.T) {
+	pause := []edit.Change{
+		{Op: edit.Set, Name: "metadata.labels[kustomize.toolkit.fluxcd.io/reconcile]", Value: "disabled"},
+		{Op: edit.Set, Name: "metadata.labels[ktriage.dev/paused]", Value: `"1"`},
+	}
+	mode := []edit.Change{{Op: edit.Set, Name: "data.mode", Value: "new"}}
+	for name, c := range map[string]struct {
+		changes         []edit.Change
+		pace            Pace
+		isDryRun, takes bool
+	}{
+		"an edit":                {mode, BeforeEdit, false, true},
+		"its dry run":            {mode, BeforeEdit, true, false},
+		"a pause before an edit": {pause, BeforeEdit, false, false},
+		"a pause by itself":      {pause, Alone, false, true},
+	} {
+		s, hasTaken := newServer(t), false
+		s.deny = func(r *http.Request) int {
+			hasTaken = hasTaken || r.Method == http.MethodPost
+			return 0
+		}
+		e, err := s.cluster.Plan(t.Context(), &edit.Object{Resource: "configmap", Namespace: "shop", Name: path.Base(settings), Changes: c.changes})
+		s.want(err, "")
+		e.Pace, e.IsDryRun = c.pace, c.isDryRun
+		_, err = e.Preview(t.Context(), txn.Forward)
+		if s.want(err, ""); hasTaken != c.takes {
+			t.Errorf("%s: the signs were taken: %t", name, hasTaken)
+		}
 	}
 }

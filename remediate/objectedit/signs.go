@@ -67,6 +67,9 @@ const steady = time.Minute
 
 // observe takes the signs for an edit of an object: of the whole cluster, of kube-system and of its own namespace.
 func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
+	if e.Pace == BeforeEdit && o.onlyPauses() { // it stops no request, and the outage lasts until the next step
+		return nil
+	}
 	var (
 		a   = e.api
 		out = signs{}
