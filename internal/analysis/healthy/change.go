@@ -71,6 +71,9 @@ func (r *Record) Compare(later Setup) (out []Change) {
 			c.At, c.By = p.Changed, p.By
 		}
 		c.Summary = c.describe()
+		if c.Action == Created && !p.Created.IsZero() && c.At.Sub(p.Created) > time.Second {
+			c.Summary += " at " + Stamp(p.Created) + ", and last changed"
+		}
 		out = append(out, c)
 	}
 	for i := range later.Parts {

@@ -56,3 +56,19 @@ func TestARestartIsNoChange(t *testing.T) {
 		t.Errorf("after an edit and a restart: got %q, want the edit", summariesOf(got))
 	}
 }
+
+func TestALaterEditIsNotTheCreation(t *testing.T) {
+	recorded := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+	record := &Record{At: recorded, Setup: Setup{Kinds: []string{"Deployment"}}}
+	for editedAfter, want := range map[time.Duration]string{
+		0:               "Deployment audit was created at 2026-01-02 03:01:00 UTC by kubectl",
+		5 * time.Minute: "Deployment audit was created at 2026-01-02 03:01:00 UTC, and last changed at 2026-01-02 03:06:00 UTC by kubectl",
+	} {
+		d := &appsv1.Deployment{Name: "audit", CreationTimestamp: metav1.NewTime(recorded.Add(time.Minute))}
+		d.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubectl", Time: new(metav1.NewTime(d.CreationTimestamp.Add(editedAfter)))}}
+		got := record.Compare(Setup{Kinds: record.Setup.Kinds, Parts: []Part{partOf("Deployment", d)}})
+		if len(got) != 1 || got[0].Summary+" "+got[0].When() != want {
+			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+}

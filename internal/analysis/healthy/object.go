@@ -57,7 +57,8 @@ func Value(name, v string) string {
 func partOf(kind string, o objects.Object) Part {
 	o = allowlist.Apply(o)
 	p := Part{Kind: kind, Name: strings.TrimPrefix(o.GetNamespace()+"/"+o.GetName(), "/"), Values: map[string]string{}}
-	p.Changed = o.GetCreationTimestamp().UTC()
+	p.Created = o.GetCreationTimestamp().UTC()
+	p.Changed = p.Created
 	for _, e := range o.GetManagedFields() {
 		if e.Subresource == "" && e.Time != nil && !e.Time.Time.Before(p.Changed) {
 			p.Changed, p.By = e.Time.UTC(), e.Manager

@@ -44,6 +44,8 @@ type Part struct {
 
 	// Edited is Changed without the writes of kubectl rollout restart. A record does not store it.
 	Edited time.Time `json:"-"`
+	// Created is the object's creationTimestamp. A record does not store it.
+	Created time.Time `json:"-"`
 }
 
 // A File identifies the content of a configuration file on a node.
