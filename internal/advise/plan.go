@@ -140,16 +140,26 @@ func (p planner) withNextLook(options []advice.Step) ([]advice.Step, *advice.Ste
 	return options, &overSSH
 }
 
-// withViewOfNodes replaces a look at a node with a run over SSH, if the repair has no command, or one for a node's
-// shell. That run makes the same look, and may then have a plan. For example, it finds the service that writes to a slow disk.
+// withViewOfNodes starts with a run over SSH if the repair has no command, or one for a node's shell. That run may then have a plan.
+// For example, it finds the service that writes to a slow disk, or the CNI configuration that an uninstall has left.
+// It needs a sign that the fault is on a node: a first look at one, which it replaces, or a repair in words for a node that starts no pods.
 func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	repair := slices.IndexFunc(steps, isRepair)
-	if repair < 1 || !steps[0].Place.OnNode() {
+	if repair < 0 {
 		return steps
 	}
 	var wanted []string
 	for _, look := range steps[:repair] {
 		wanted = append(wanted, look.Place.Nodes...)
+	}
+	kept := steps
+	switch node := p.problem.Root.Subject.Node; {
+	case repair > 0 && steps[0].Place.OnNode():
+		kept = steps[1:]
+	case node != "" && trait.HarmOf(p.problem.Condition) == trait.Nodes && steps[repair].Line.Text == "":
+		wanted = append(wanted, node)
+	default:
+		return steps
 	}
 	overSSH, applies := p.subject.RunOverSSH(wanted...)
 	place := steps[repair].Place
@@ -158,7 +168,7 @@ func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	if !applies || !helps || slices.ContainsFunc(steps, overSSH.IsSameAs) {
 		return steps
 	}
-	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(steps[1:]), checksNode))
+	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(kept), checksNode))
 }
 
 // withViewOfFirewalls starts with a run over SSH if the API server may not reach a working backend. That run can name the
