@@ -28,3 +28,8 @@ func (o Observation) Over() bool { return o.Ended() || o.Course.Dormant }
 
 // Ended reports whether the observation is about trouble that is over.
 func (o Observation) Ended() bool { return o.Course.Phase == PhaseEnded }
+
+// ShowsLostQuorum reports whether etcd itself was seen to lack its quorum. A message in a log may be older.
+func (o Observation) ShowsLostQuorum() bool {
+	return !o.Logged && (o.Kind == QuorumLost || o.Blames == QuorumLost)
+}

@@ -88,6 +88,9 @@ func backendMissing(p *checks.Pass) {
 			if !slices.ContainsFunc(bad, hook.holdsAll) {
 				v.Flag(ranking.Slight)
 			}
+			if !slices.ContainsFunc(bad, func(h hook) bool { return h.Closed }) {
+				v.Flag(condition.Bypassed)
+			}
 			for _, h := range bad {
 				v.Saw(webhooks.Backends, h.Service.ID(), backends[h.Service.ID()].Trouble(h.Service), "a ready endpoint", "").
 					Saw(webhooks.Configured, h.Name+" failurePolicy", h.failurePolicy(), "", "")

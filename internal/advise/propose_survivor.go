@@ -20,8 +20,7 @@ func (p planner) proposeSurvivor(r *ranking) {
 	}
 	restores := func(s advice.Step) bool { return isRepair(s) && s.Line.Effect == effect.Restore }
 	for _, f := range p.run.Findings {
-		o := f.Observation
-		lacksQuorum := f.Status.Bad() && !o.Logged && (o.Kind == condition.QuorumLost || o.Blames == condition.QuorumLost)
+		lacksQuorum := f.Status.Bad() && f.Observation.ShowsLostQuorum()
 		if !lacksQuorum || etcd.MarkedStore(f.Marks) != etcd.MarkedStore(p.subject.Finding.Marks) {
 			continue
 		}

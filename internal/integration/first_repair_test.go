@@ -34,3 +34,16 @@ func TestTheFirstRepairLosesTheLeast(t *testing.T) {
 		})
 	}
 }
+
+func TestTheCauseOfALostQuorumSaysSo(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]bool{
+		"testdata/episodes/two-members-corrupt.tar.gz": true, recordingsDir + "etcd-member-down.tar.gz": false,
+	} {
+		var r report.Report
+		judgeRecording(t, file, &r)
+		if got := r.Problems[0].Summary; strings.Contains(got, "etcd has lost its quorum") != want {
+			t.Errorf("%s: got %q", file, got)
+		}
+	}
+}

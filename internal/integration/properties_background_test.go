@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report"
@@ -60,6 +61,9 @@ func TestBackgroundTroubleIsSeen(t *testing.T) {
 		remove()
 		if !strings.Contains(unwrapped(out), want) {
 			t.Errorf("%s: the report lacks %q", name, want)
+		}
+		if skips := strings.HasPrefix(out, "WARNING  Changes are admitted without the checks of a failing webhook"); skips != (name == "dead-webhook") {
+			t.Errorf("%s: got the report\n%s", name, out)
 		}
 	}
 }
@@ -106,9 +110,11 @@ func whyIncomplete(members []inputFile, objects []unstructured.Unstructured) pre
 }
 
 // isIncident reports whether the problem is critical, or harms more than a few workloads.
+// A dead webhook that fails open, or the stuck deletion of one CRD, is everyday trouble itself.
 func (p reported) isIncident() bool {
 	level := impact.Level(p.Impact)
-	return p.Check != "" && (!level.Minor() || (level == impact.Limited && strings.HasPrefix(p.Target, "webhooks/")))
+	isOfAdmission := strings.HasPrefix(p.Target, "webhooks/") && !p.FailsOpen && p.Condition != string(condition.DeletionStuck)
+	return p.Check != "" && (!level.Minor() || (level == impact.Limited && isOfAdmission))
 }
 
 // troubleOf returns the objects of a trouble that began some time ago.
@@ -171,6 +177,30 @@ func withObjects(members []inputFile, objects []unstructured.Unstructured) []inp
 				members[i].text = withItem(members[i].text, o)
 			}
 		}
+	}
+	if slices.ContainsFunc(objects, func(o unstructured.Unstructured) bool { return o.GetKind() == "MutatingWebhookConfiguration" }) {
+		members = withEmptyBackend(members)
+	}
+	return members
+}
+
+// withEmptyBackend adds the lists that a run asks for only because of the webhook of dead-webhook.yaml. They are empty.
+func withEmptyBackend(members []inputFile) []inputFile {
+	const configurations = "kube:/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
+	i := slices.IndexFunc(members, func(m inputFile) bool {
+		return strings.HasSuffix(m.name, ".json") && strings.Contains(m.text, `"url": "`+configurations+`"`)
+	})
+	if i < 0 {
+		return members
+	}
+	request := members[i].text
+	for n, list := range []string{
+		"kube:/api/v1/namespaces/everyday/services?fieldSelector=metadata.name%3Dinjector",
+		"kube:/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io%2Fservice-name+in+%28injector%29",
+	} {
+		name := fmt.Sprintf("requests/9999%d", n)
+		members = slices.Insert(members, i,
+			inputFile{name + ".json", strings.ReplaceAll(request, configurations, list)}, inputFile{name + ".body", `{"items":[]}`})
 	}
 	return members
 }

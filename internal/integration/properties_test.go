@@ -164,6 +164,7 @@ type reported struct {
 	Check, Condition, Target, State, Status, Summary, Impact string
 	FirstSeen, LastSeen                                      time.Time
 	Remedies, Steps                                          []json.RawMessage
+	FailsOpen                                                bool
 	subject                                                  string // the object or instance, but never a file
 }
 

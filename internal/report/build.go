@@ -242,7 +242,7 @@ func newProblem(p diagnose.Problem, c *checks.Check) Problem {
 	out := Problem{
 		Check: f.Check, Component: component(c, f), Target: f.Target, Status: p.Status(), Summary: f.Summary, Description: describe(f),
 		Evidence: append([]checks.Evidence{}, f.Evidence...), Symptoms: []Symptom{}, AlsoPossible: []Also{}, Remedies: []Remedy{},
-		Rivals: newRivals(p), Behind: p.Behind,
+		Rivals: newRivals(p), Behind: p.Behind, FailsOpen: f.Has(condition.Bypassed),
 		Doc: "ktriage explain " + string(f.Check), Periods: periods(append([]checks.Finding{f}, p.Siblings...)...),
 	}
 	for _, s := range p.Siblings {

@@ -194,6 +194,8 @@ type Problem struct {
 	Dormant bool `json:"dormant,omitempty"`
 	// CauseEnded is set if the cause is over, and only its symptoms go on.
 	CauseEnded bool `json:"causeEnded,omitempty"`
+	// FailsOpen is set if the webhooks whose backend is missing all have the failurePolicy Ignore.
+	FailsOpen bool `json:"failsOpen,omitempty"`
 	// Leads are the activities that coincide with its episodes, the best first. They affect neither status nor confidence.
 	Leads []Lead `json:"leads,omitempty"`
 	// Impact is "risk", "limited", "imminent", "unmeasured", "degraded", "blocking", "unavailable" or

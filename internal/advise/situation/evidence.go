@@ -31,7 +31,7 @@ func runEvidence(s *collectors.Snapshot, all []checks.Finding, root checks.Findi
 		if o := f.Observation; o.State == condition.Present && etcd.MarkedStore(f.Marks) == store {
 			present = append(present, f)
 			e.Unfinished = e.Unfinished || o.Kind == condition.RecoveryUnfinished
-			e.QuorumLost = e.QuorumLost || !o.Logged && (o.Kind == condition.QuorumLost || o.Blames == condition.QuorumLost)
+			e.QuorumLost = e.QuorumLost || o.ShowsLostQuorum()
 		}
 	}
 	if e.Quorum = quorumSeen(s, all, store); e.Quorum != "" {

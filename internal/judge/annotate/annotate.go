@@ -21,6 +21,7 @@ var annotations = []func(result) result{
 	nameThresholds,
 	nameEditedFiles,
 	noteRefusals,
+	noteLostQuorum,
 	describeSuspects,
 	nameRelatedChanges,
 }

@@ -244,7 +244,7 @@ func neglectedDuty(r *report.Report, component collectors.Component) string {
 				return d.fails
 			case isSlowed(r, component):
 				return "slow"
-			case d.function == function.Admit && r.Problems[cause].HasCondition(c.WebhookSkipped):
+			case d.function == function.Admit && skipsWebhook(r.Problems[cause]):
 				return "skips a webhook"
 			default:
 				return d.impaired

@@ -80,7 +80,7 @@ func experiences(r *report.Report, p report.Problem) (clauses []string) {
 		case isImplied, isBoth && f.Name == function.Write, words.fails == "":
 		case f.State == function.Impaired && (timed == f.Name || (isBoth && timed == function.Write)):
 			clauses = append(clauses, delay(*p.Budget))
-		case f.Name == function.Admit && f.State == function.Impaired && p.HasCondition(condition.WebhookSkipped):
+		case f.Name == function.Admit && f.State == function.Impaired && skipsWebhook(p):
 			clauses = append(clauses, "changes are admitted without the checks of a failing webhook")
 		default:
 			clauses = append(clauses, words.describe(f))
@@ -88,6 +88,10 @@ func experiences(r *report.Report, p report.Problem) (clauses []string) {
 		told = append(told, f)
 	}
 	return clauses
+}
+
+func skipsWebhook(p report.Problem) bool {
+	return p.FailsOpen || p.HasCondition(condition.WebhookSkipped)
 }
 
 // describe names the nodes on which a function fails, if it works elsewhere.
