@@ -109,6 +109,9 @@ type Reply struct {
 	Cert    *Cert         // that the server showed; nil without TLS, or where it is not known
 	Body    io.ReadCloser
 
+	// Relayed says that Elapsed includes starting a command in a pod, through the API server. A capture does not keep it.
+	Relayed bool
+
 	// Families are those that a recorded Scrape was cut to: what is not among
 	// them may have been served. Nil if the body is whole, or if that is not known.
 	Families []string

@@ -37,10 +37,13 @@ func (g *gate) withLeaderFacts(needs ...collectors.Any) []collectors.Any {
 }
 
 // readsMayBeSlow reports whether a member's reads show nothing but the slow leader. A follower's linearizable read waits for
-// the leader, and its serializable read does not.
+// the leader, and its serializable read does not, unless the API server relays it. That API server may stay slow after the transfer.
 func (g *gate) readsMayBeSlow(p *checks.Pass, member string, r etcd.Reads) bool {
 	if g.mayBeSlow(member) {
 		return isAtMostLate(r.LinearizableGap) && isAtMostLate(r.SerializableGap)
+	}
+	if r.Relayed && r.LinearizableGap == nil && g.plan.tolerates(slowLeader) {
+		return g.transferred || g.leaderExplains(p, max(r.Linearizable, r.Serializable))
 	}
 	if g.transferred || r.SerializableGap != nil || r.Serializable > slowRead || !isAtMostLate(r.LinearizableGap) {
 		return false

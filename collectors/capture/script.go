@@ -34,7 +34,7 @@ import (
 // A body that begins with "status: 500" answers with that status, one that
 // begins with "elapsed: 1.5s" took that long, and one that begins with "cert:
 // 2026-02-01T00:00:00Z CN=x" came by TLS with a certificate that ends then; a
-// line of its own each. "later: 3s" moves the time of the response. What is
+// line of its own each. "later: 3s" moves the time of the response, and "relayed" says that it came by exec. What is
 // not in the script is a gap.
 type Script struct {
 	At     time.Time     // of the first look, and of the server's clock
@@ -130,6 +130,8 @@ func (s *Script) reply(r collectors.Request, url string, body []byte) (*collecto
 				return nil, fmt.Errorf("script: %q: %w", line, err)
 			}
 			rep.Elapsed = d
+		} else if string(line) == "relayed" {
+			rep.Relayed = true
 		} else if v, ok := bytes.CutPrefix(line, []byte("cert: ")); ok {
 			until, subject, _ := strings.Cut(string(bytes.TrimSpace(v)), " ")
 			t, err := time.Parse(time.RFC3339, until)

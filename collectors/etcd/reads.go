@@ -17,6 +17,8 @@ type Reads struct {
 	// defragmentation, or its disk hangs.
 	Serializable    time.Duration
 	SerializableGap *collectors.Gap
+	// Relayed says that the times include the API server's own reads, which an exec into the member's pod takes.
+	Relayed bool
 }
 
 // TimedReads reads one key from each member, in both ways.
@@ -39,7 +41,7 @@ var TimedReads = &collectors.Fact[Reads]{
 			r.Linearizable = rs[0].Elapsed
 		}
 		if rs[1].Gap == nil {
-			r.Serializable = rs[1].Elapsed
+			r.Serializable, r.Relayed = rs[1].Elapsed, rs[1].Relayed
 		}
 		return r, nil
 	},

@@ -91,7 +91,7 @@ func (s *Source) execEtcd(ctx context.Context, a attempt, u *url.URL) (*collecto
 	// Most of the time is etcdctl's startup, which must not look like a stalled
 	// member. Only the guard on slow reads gets it, as an upper bound.
 	if gap == nil && u.Path == "/kv/range" {
-		reply.Elapsed = time.Since(began)
+		reply.Elapsed, reply.Relayed = time.Since(began), true
 	}
 	return reply, gap
 }
