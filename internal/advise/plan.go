@@ -142,7 +142,8 @@ func (p planner) withNextLook(options []advice.Step) ([]advice.Step, *advice.Ste
 
 // withViewOfNodes starts with a run over SSH if the repair has no command, or one for a node's shell. That run may then have a plan.
 // For example, it finds the service that writes to a slow disk, or the CNI configuration that an uninstall has left.
-// It needs a sign that the fault is on a node: a first look at one, which it replaces, or a repair in words for a node that starts no pods.
+// It needs a sign that the fault is on a node: a first look at one, or a repair in words for a node that starts no pods.
+// It replaces the first look.
 func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	repair := slices.IndexFunc(steps, isRepair)
 	if repair < 0 {
@@ -152,13 +153,10 @@ func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	for _, look := range steps[:repair] {
 		wanted = append(wanted, look.Place.Nodes...)
 	}
-	kept := steps
-	switch node := p.problem.Root.Subject.Node; {
-	case repair > 0 && steps[0].Place.OnNode():
-		kept = steps[1:]
-	case node != "" && trait.HarmOf(p.problem.Condition) == trait.Nodes && steps[repair].Line.Text == "":
+	node := p.problem.Root.Subject.Node
+	if node != "" && trait.HarmOf(p.problem.Condition) == trait.Nodes && steps[repair].Line.Text == "" {
 		wanted = append(wanted, node)
-	default:
+	} else if repair == 0 || !steps[0].Place.OnNode() {
 		return steps
 	}
 	overSSH, applies := p.subject.RunOverSSH(wanted...)
@@ -168,7 +166,7 @@ func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	if !applies || !helps || slices.ContainsFunc(steps, overSSH.IsSameAs) {
 		return steps
 	}
-	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(kept), checksNode))
+	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(steps[min(1, repair):]), checksNode))
 }
 
 // withViewOfFirewalls starts with a run over SSH if the API server may not reach a working backend. That run can name the

@@ -71,8 +71,8 @@ func (r *Record) Compare(later Setup) (out []Change) {
 			c.At, c.By = p.Changed, p.By
 		}
 		c.Summary = c.describe()
-		if c.Action == Created && !p.Created.IsZero() && c.At.Sub(p.Created) > time.Second {
-			c.Summary += " at " + Stamp(p.Created) + ", and last changed"
+		if c.Action == Created && !p.Created.IsZero() && c.At.Sub(p.Created) > time.Second { // At and By are those of the last write
+			c.Summary = fmt.Sprintf("%s was created at %s, and last changed", c.Subject(), Stamp(p.Created))
 		}
 		out = append(out, c)
 	}
