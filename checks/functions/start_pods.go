@@ -163,9 +163,10 @@ func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
 var brokenPlugin = lazyregexp.New(`failed to find plugin|connect: connection refused|no such file or directory|no IP addresses available in range set`)
 
 // isOfNodeNetwork reports whether an Event shows that the node's own pod network is broken. Multus also calls the plugins
-// that a pod asks for.
+// that a pod asks for, so only its own absence counts.
 func isOfNodeNetwork(e pods.Told) bool {
-	isOfPlugin := strings.Contains(e.Message, "failed to setup network for sandbox") && !strings.Contains(e.Message, "multus")
+	mayBeOfPod := strings.Contains(e.Message, "multus") && !strings.Contains(e.Message, `failed to find plugin "multus`)
+	isOfPlugin := strings.Contains(e.Message, "failed to setup network for sandbox") && !mayBeOfPod
 	return isSandboxFailure(e) && isOfPlugin && brokenPlugin().MatchString(e.Message)
 }
 
