@@ -8,7 +8,8 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
-// nextLeader returns the follower with the best disk and peer RTT.
+// nextLeader returns the follower with the best disk and peer RTT. Of those that differ only by noise, it is the first by name,
+// so that ktriage fix finds the plan of an earlier report again.
 // It returns "" unless all followers were sampled, or if that follower would be slow too.
 func (w *weighing) nextLeader() string {
 	followers := slices.DeleteFunc(slices.Clone(w.Etcd.Members), func(m budget.Member) bool { return m.IsLeader })
@@ -19,7 +20,8 @@ func (w *weighing) nextLeader() string {
 	for _, m := range followers {
 		names = append(names, m.Name)
 	}
-	best := w.Etcd.NextLeader(names, "")
+	withoutLeader := budget.Etcd{Members: followers, Links: w.Etcd.Links} // its slow link would hide their differences
+	best := withoutLeader.NextLeader(names, slices.Min(names))
 	if w.Etcd.LeadsSlowly(best) {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/internal/analysis/budget"
 )
 
@@ -29,6 +30,22 @@ func TestOnlyALeaderThatLosesPacketsGetsASuccessor(t *testing.T) {
 		}
 		if !got.Has(c.Bottleneck) || !slices.Equal(next, tt.want) {
 			t.Errorf("%s: got the marks %v, want a bottleneck with the successor %v", name, got.Marks, tt.want)
+		}
+	}
+}
+
+func TestNoiseDoesNotChangeTheSuccessor(t *testing.T) {
+	member := func(name string, fsync float64) budget.Member {
+		return budget.Member{Name: name, IsLeader: name == "a", Fsync: metrics.Latency{Window: metrics.Histogram{Count: 1, Sum: fsync}}}
+	}
+	for fsyncOfB, want := range map[float64]string{0.001: "b", 0.003: "b", 0.06: "c"} {
+		var w weighing
+		w.Etcd = budget.Etcd{
+			Members: []budget.Member{member("c", 0.002), member("a", 0.002), member("b", fsyncOfB)},
+			Links:   []budget.Link{{Ends: [2]string{"a", "b"}, RTT: 0.306}, {Ends: [2]string{"a", "c"}, RTT: 0.303}, {Ends: [2]string{"b", "c"}, RTT: 0.001}},
+		}
+		if got := w.nextLeader(); got != want {
+			t.Errorf("with an fsync of %gs on b: got %q, want %q", fsyncOfB, got, want)
 		}
 	}
 }
