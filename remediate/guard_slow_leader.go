@@ -42,7 +42,7 @@ func (g *gate) readsMayBeSlow(p *checks.Pass, member string, r etcd.Reads) bool 
 	if g.mayBeSlow(member) {
 		return isAtMostLate(r.LinearizableGap) && isAtMostLate(r.SerializableGap)
 	}
-	if r.Relayed && r.LinearizableGap == nil && g.plan.tolerates(slowLeader) {
+	if r.Relayed && r.LinearizableGap == nil && g.plan.tolerates(slowLeader) && r.Serializable <= slowRead+longestRelay(p) {
 		return g.transferred || g.leaderExplains(p, max(r.Linearizable, r.Serializable))
 	}
 	if g.transferred || r.SerializableGap != nil || r.Serializable > slowRead || !isAtMostLate(r.LinearizableGap) {
@@ -54,6 +54,18 @@ func (g *gate) readsMayBeSlow(p *checks.Pass, member string, r etcd.Reads) bool 
 	// If every read timed out, quorum might be lost. This one succeeded.
 	leader, _ := checks.Of(p, etcd.TimedReads, target(g.plan.State.Leader))
 	return g.leaderExplains(p, r.Linearizable) || (g.plan.tolerates(slowLeader) && leader.LinearizableGap != nil)
+}
+
+// longestRelay returns how much of a relayed read may be the API server's. All members share that delay, but it depends on
+// which API server gets the request, so it may be twice that of the fastest read (heuristic).
+func longestRelay(p *checks.Pass) (longest time.Duration) {
+	all, _ := checks.All(p, etcd.TimedReads) // the guard has reported a gap
+	for _, a := range all {
+		if a.Gap == nil && a.Value.SerializableGap == nil && (longest == 0 || 2*a.Value.Serializable < longest) {
+			longest = 2 * a.Value.Serializable
+		}
+	}
+	return longest
 }
 
 func isAtMostLate(gap *collectors.Gap) bool { return gap == nil || gap.Reason == collectors.Timeout }

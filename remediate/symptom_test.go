@@ -2,6 +2,7 @@ package remediate
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -17,10 +18,9 @@ func TestEveryRecipeDeclaresItsSymptoms(t *testing.T) {
 }
 
 const (
-	read1       = "call etcd://10.0.0.11:2379/kv/range?key=health"
-	read3       = "call etcd://10.0.0.13:2379/kv/range?key=health"
-	lateRead    = "elapsed: 3s\n{}"
-	relayedRead = "relayed\n" + lateRead
+	read1    = "call etcd://10.0.0.11:2379/kv/range?key=health"
+	read3    = "call etcd://10.0.0.13:2379/kv/range?key=health"
+	lateRead = "elapsed: 3s\n{}"
 )
 
 // withDelays gives each member a WAL fsync latency, and a delay that it adds to its links, in seconds.
@@ -45,25 +45,29 @@ func withDelays(fsync, distance [3]float64) map[string]string {
 func TestASlowLeaderIsRelievedOnlyIfThatIsSafe(t *testing.T) {
 	type change = map[string]string
 	disks := func(a, b, c float64) change { return withDelays([3]float64{a, b, c}, [3]float64{}) }
+	relayed := change{}
+	for _, read := range []string{read1, read2, read3} {
+		relayed[read], relayed[read+"&serializable=true"] = "relayed\n"+lateRead, "relayed\n"+lateRead
+	}
 	for name, tt := range map[string]struct {
 		change  change
 		refusal string
 	}{
-		"the leader reads slowly":         {change{read1: lateRead}, ""},
-		"all wait for the leader":         {change{read1: lateRead, read2: lateRead, read3: lateRead, theUID: lateRead}, ""},
-		"the leader's read times out":     {change{read1: hangs, read2: lateRead}, ""},
-		"the leader applies slowly":       {change{status1: status(1, change{"raftAppliedIndex": "100"})}, ""},
-		"reads time out on a slow disk":   {changed(disks(3, 0.002, 0.002), change{read1: hangs, read2: hangs, read3: hangs}), ""},
-		"reads time out for no reason":    {change{read1: hangs, read2: hangs, read3: hangs}, "cure-reads"},
-		"only the next leader is slow":    {change{read2: lateRead}, "cure-reads: etcd/cp-2"},
-		"only the API server is slow":     {change{theUID: lateRead}, "cure-kubernetes"},
-		"the next leader is slow too":     {change{read1: lateRead, own2: lateRead}, "cure-reads: etcd/cp-2"},
-		"the API server relays all reads": {change{read1: lateRead, read2: lateRead, own2: relayedRead}, ""},
-		"a relayed read is slow alone":    {change{own2: relayedRead}, "cure-reads: etcd/cp-2"},
-		"its disk is slow too":            {disks(1, 0.8, 0.002), "would be a slow leader"},
-		"every follower is as slow":       {disks(0.002, 0.11, 0.11), ""},
-		"the next leader lags":            {change{read1: lateRead, status2: status(2, change{"raftIndex": "1500"})}, "cure-successor"},
-		"quorum needs the slow member":    {change{read1: lateRead, status3: hangs}, "cure-reads: etcd/cp-1"},
+		"the leader reads slowly":           {change{read1: lateRead}, ""},
+		"all wait for the leader":           {change{read1: lateRead, read2: lateRead, read3: lateRead, theUID: lateRead}, ""},
+		"the leader's read times out":       {change{read1: hangs, read2: lateRead}, ""},
+		"the leader applies slowly":         {change{status1: status(1, change{"raftAppliedIndex": "100"})}, ""},
+		"reads time out on a slow disk":     {changed(disks(3, 0.002, 0.002), change{read1: hangs, read2: hangs, read3: hangs}), ""},
+		"reads time out for no reason":      {change{read1: hangs, read2: hangs, read3: hangs}, "cure-reads"},
+		"only the next leader is slow":      {change{read2: lateRead}, "cure-reads: etcd/cp-2"},
+		"only the API server is slow":       {change{theUID: lateRead}, "cure-kubernetes"},
+		"the next leader is slow too":       {change{read1: lateRead, own2: lateRead}, "cure-reads: etcd/cp-2"},
+		"the API server relays all reads":   {relayed, ""},
+		"a relayed next leader is slow too": {changed(maps.Clone(relayed), change{own2: "relayed\nelapsed: 10s\n{}"}), "cure-reads: etcd/cp-2"},
+		"its disk is slow too":              {disks(1, 0.8, 0.002), "would be a slow leader"},
+		"every follower is as slow":         {disks(0.002, 0.11, 0.11), ""},
+		"the next leader lags":              {change{read1: lateRead, status2: status(2, change{"raftIndex": "1500"})}, "cure-successor"},
+		"quorum needs the slow member":      {change{read1: lateRead, status3: hangs}, "cure-reads: etcd/cp-1"},
 	} {
 		_, err := make3(t, &Lead, Options{To: "cp-2", AllowDown: true}, tt.change)
 		if (err == nil) != (tt.refusal == "") || !strings.Contains(fmt.Sprint(err), tt.refusal) {

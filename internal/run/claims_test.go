@@ -97,6 +97,15 @@ func TestNoRepairGivesAClaimDataThatMayNotBeItsOwn(t *testing.T) {
 		"one of two of its own": {
 			storageOf(nil, []string{releasedVolume("pv-2", "data-0"), releasedVolume("pv-1", "data-0")}, own), "that name had pv-1 and pv-2", "claimRef=",
 		},
+		"an empty volume in place of its own, which has a class": {
+			storageOf([]string{dynamic}, []string{strings.Replace(releasedVolume("pv-1", "data-0"), "spec: {", "spec: {storageClassName: fast, ", 1)},
+				unboundClaim("data-0", "")),
+			"needs its earlier data on the Released volume pv-1", "fix object",
+		},
+		"an empty volume for the next replica, through a default class": {
+			storageOf([]string{dynamic}, []string{releasedVolume("pv-1", "data-1")}, unboundClaim("data-0", "")),
+			"persistentvolumeclaim/data-0 -n shop --set spec.storageClassName", "is-default-class",
+		},
 		"an empty volume, through the default class of another claim": {
 			storageOf([]string{dynamic}, []string{releasedVolume("pv-1", "orders")}, unboundClaim("data-0", ""), unboundClaim("orders", "")),
 			"persistentvolumeclaim/data-0 -n shop --set spec.storageClassName", "is-default-class",

@@ -87,7 +87,10 @@ func (g *grouper) markDefault(claim *corev1.PersistentVolumeClaim) (Change, bool
 	wouldLoseData := func(c *corev1.PersistentVolumeClaim) bool { // it would get an empty volume
 		return c.Spec.StorageClassName == nil && c.Status.Phase == corev1.ClaimPending && len(g.formerVolumes(c)) > 0
 	}
-	if slices.ContainsFunc(g.in.World.PersistentVolumeClaims, wouldLoseData) {
+	mayBeAwaited := func(v *corev1.PersistentVolume) bool { // by a claim that is yet to be created, such as the next replica's
+		return v.Spec.StorageClassName == "" && v.Status.Phase == corev1.VolumeReleased
+	}
+	if slices.ContainsFunc(g.in.World.PersistentVolumeClaims, wouldLoseData) || slices.ContainsFunc(g.in.World.PersistentVolumes, mayBeAwaited) {
 		return Change{}, false
 	}
 	var usable []string
@@ -208,7 +211,13 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	if len(dynamic) == 0 || class != nil || claim.Spec.VolumeName != "" {
 		return Change{}, false
 	}
-	switch asked := claim.Spec.StorageClassName; {
+	switch asked, former := claim.Spec.StorageClassName, g.formerVolumes(claim); {
+	case asked == nil && len(former) > 0:
+		return decide(fmt.Sprintf("decide whether %s needs its earlier data on the Released volume %s; a StorageClass would give it an empty volume",
+			claimNamed(namespace, name), checks.List(former, 3))).after("compare the volumes", sh("kubectl get persistentvolumes").limited()), true
+	case asked == nil && len(dynamic) > 1: // a guess is no step of a plan
+		return decide(fmt.Sprintf("give %s one of the StorageClasses %s, which cannot be changed later", claimNamed(namespace, name), checks.List(dynamic, 3))).
+			after("list the StorageClasses", sh("kubectl get storageclasses")), true
 	case asked == nil: // which can still be set, once
 		c := claimNamed(namespace, name).edits(fmt.Sprintf("no StorageClass is the default: give %s one (%s), which cannot be changed later", claimNamed(namespace, name), checks.List(dynamic, 3)),
 			effect.Cost{Confined: true}, podedit.Set("spec.storageClassName", podedit.JSON(dynamic[0]))).thenRetryClaims()

@@ -21,7 +21,7 @@ func (w *weighing) nextLeader() string {
 		names = append(names, m.Name)
 	}
 	withoutLeader := budget.Etcd{Members: followers, Links: w.Etcd.Links} // its slow link would hide their differences
-	best := withoutLeader.NextLeader(names, slices.Min(names))
+	best := w.Etcd.NextLeader(names, withoutLeader.NextLeader(names, slices.Min(names)))
 	if w.Etcd.LeadsSlowly(best) {
 		return ""
 	}

@@ -34,18 +34,31 @@ func TestOnlyALeaderThatLosesPacketsGetsASuccessor(t *testing.T) {
 	}
 }
 
+// memberWith returns a member with a mean WAL fsync latency. The member a leads.
+func memberWith(name string, fsync float64) budget.Member {
+	return budget.Member{Name: name, IsLeader: name == "a", Fsync: metrics.Latency{Window: metrics.Histogram{Count: 1, Sum: fsync}}}
+}
+
 func TestNoiseDoesNotChangeTheSuccessor(t *testing.T) {
-	member := func(name string, fsync float64) budget.Member {
-		return budget.Member{Name: name, IsLeader: name == "a", Fsync: metrics.Latency{Window: metrics.Histogram{Count: 1, Sum: fsync}}}
-	}
 	for fsyncOfB, want := range map[float64]string{0.001: "b", 0.003: "b", 0.06: "c"} {
 		var w weighing
 		w.Etcd = budget.Etcd{
-			Members: []budget.Member{member("c", 0.002), member("a", 0.002), member("b", fsyncOfB)},
+			Members: []budget.Member{memberWith("c", 0.002), memberWith("a", 0.002), memberWith("b", fsyncOfB)},
 			Links:   []budget.Link{{Ends: [2]string{"a", "b"}, RTT: 0.306}, {Ends: [2]string{"a", "c"}, RTT: 0.303}, {Ends: [2]string{"b", "c"}, RTT: 0.001}},
 		}
 		if got := w.nextLeader(); got != want {
 			t.Errorf("with an fsync of %gs on b: got %q, want %q", fsyncOfB, got, want)
 		}
+	}
+}
+
+func TestADistantFollowerIsNoSuccessor(t *testing.T) {
+	var w weighing
+	w.Etcd = budget.Etcd{
+		Members: []budget.Member{memberWith("a", 0.3), memberWith("b", 0.002), memberWith("c", 0.002)},
+		Links:   []budget.Link{{Ends: [2]string{"a", "b"}, RTT: 0.04}, {Ends: [2]string{"a", "c"}, RTT: 0.001}, {Ends: [2]string{"b", "c"}, RTT: 0.04}},
+	}
+	if got := w.nextLeader(); got != "c" {
+		t.Errorf("got %q, want c", got)
 	}
 }
