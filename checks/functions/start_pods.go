@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -151,7 +152,7 @@ func failsOnEveryNode(p *checks.Pass, a functions.Activity, stuck []string, fail
 
 // independentFailures reports whether neither one pod template nor one namespace's token and root CA explain all failures.
 func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
-	if slices.ContainsFunc(all, func(w pods.Waiter) bool { return isOfNodeNetwork(events[w.ID()]) }) {
+	if slices.ContainsFunc(all, func(w pods.Waiter) bool { return isOfNodeNetwork(events[w.ID()]) || isOfRuntime(events[w.ID()]) }) {
 		return true
 	}
 	return ofSeveralWorkloads(all) && slices.ContainsFunc(all, func(w pods.Waiter) bool {
@@ -168,6 +169,17 @@ func isOfNodeNetwork(e pods.Told) bool {
 	mayBeOfPod := strings.Contains(e.Message, "multus") && !strings.Contains(e.Message, `failed to find plugin "multus`)
 	isOfPlugin := strings.Contains(e.Message, "failed to setup network for sandbox") && !mayBeOfPod
 	return isSandboxFailure(e) && isOfPlugin && brokenPlugin().MatchString(e.Message)
+}
+
+// isOfRuntime reports whether an Event names a wrong setting of the container runtime, such as its cgroup driver.
+// A missing handler stops only the pods of one RuntimeClass.
+func isOfRuntime(e pods.Told) bool {
+	result, isKnown := interpret.Message(interpret.EmitterNamed(string(condition.Kubelet)), e.Message)
+	if !isKnown || !isSandboxFailure(e) || result.Entry.ID == "runtime-handler-missing" {
+		return false
+	}
+	kind, blames := result.Condition()
+	return cmp.Or(blames, kind) == condition.RuntimeMisconfigured
 }
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.
