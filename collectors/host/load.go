@@ -212,15 +212,22 @@ func (s Span) Flows() map[string]Flow {
 	return out
 }
 
-// RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least among the connections that were in use,
-// as a delayed ACK inflates that of others. One that lasted through the window counts with the worse of its two samples, and
-// newer ones count only where there is no such connection.
+// RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least in the first of these groups of connections
+// that the peer has. A connection that lasted through the window counts with the worse of its two samples.
+//
+//  1. Those that lasted and were busy.
+//  2. Those that lasted and sent little, if delayed ACKs do not explain their RTT. Two etcd followers have only such connections.
+//  3. New ones.
 func (s Span) RoundTrips() map[string]float64 {
-	const inUse = 10 // segments; the smoothed RTT follows a change within about eight
+	const (
+		busySegments = 10   // the smoothed RTT follows a change within about eight
+		delayedACK   = 0.05 // on a fast link, Linux delays an ACK by up to 40 ms
+	)
 	if s.First == nil {
 		return nil
 	}
-	before, lasting, all := map[uint64]Socket{}, map[string]float64{}, map[string]float64{}
+	before := map[uint64]Socket{}
+	busy, quiet, all := map[string]float64{}, map[string]float64{}, map[string]float64{}
 	for _, x := range s.First.Sockets {
 		before[x.Cookie] = x
 	}
@@ -230,11 +237,15 @@ func (s Span) RoundTrips() map[string]float64 {
 		case x.RTT == 0:
 		case !lasted:
 			all[x.Peer] = min(cmp.Or(all[x.Peer], rtt), rtt)
-		case x.Sent >= was.Sent+inUse:
-			lasting[x.Peer] = min(cmp.Or(lasting[x.Peer], rtt), rtt)
+		case x.Sent >= was.Sent+busySegments:
+			busy[x.Peer] = min(cmp.Or(busy[x.Peer], rtt), rtt)
+		case x.Sent > was.Sent:
+			quiet[x.Peer] = min(cmp.Or(quiet[x.Peer], rtt), rtt)
 		}
 	}
-	maps.Copy(all, lasting)
+	maps.DeleteFunc(quiet, func(_ string, rtt float64) bool { return rtt <= delayedACK })
+	maps.Copy(all, quiet)
+	maps.Copy(all, busy)
 	return all
 }
 
