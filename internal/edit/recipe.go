@@ -188,3 +188,9 @@ func differingFlags(addGiven, addUsual func(*pflag.FlagSet)) (args []string) {
 	})
 	return args
 }
+
+// LeavesCause reports whether an action only leads the work around a fault, which stays.
+func LeavesCause(action Action) bool {
+	recipe, isRecipe := action.(*Recipe)
+	return isRecipe && recipe.ID == MoveLeader
+}

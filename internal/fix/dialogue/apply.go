@@ -25,7 +25,7 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 		Created: l.Console.Now().UTC(),
 		Cluster: l.diagnosedCluster,
 		Plan:    repair.Plan.ID,
-		Problem: proof.Of(l.latest, p),
+		Problem: proof.OfRepair(l.latest, p, repair),
 		Steps:   sequence.StepsOf(repair, l.latest.Cluster.ID),
 		ByHand:  repair.ByHand(),
 	}

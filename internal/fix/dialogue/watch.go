@@ -49,7 +49,7 @@ type watch struct {
 
 // An obstacle keeps a proof from passing, and will not end by itself. At most one field is set, and the zero value is no obstacle.
 type obstacle struct {
-	// verdict is set if the result has stopped short of fixed, although no test fails.
+	// verdict is set if the result has stopped short of fixed, although no test fails, or after a stopgap.
 	verdict proof.Verdict
 	// problemID is that of a problem which needs another repair.
 	problemID string
@@ -156,7 +156,10 @@ func (w *watch) rememberGrowth(result proof.Result) proof.Result {
 func (w *watch) cannotPass(result proof.Result) bool {
 	var found obstacle
 	switch p := result.Remaining; {
-	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal():
+	case w.proof.IsStopgap && result.Restored != "": // it can do no more
+		return true
+	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal(),
+		result.Verdict == proof.NotFixed && w.proof.IsStopgap:
 		found.verdict = result.Verdict
 	case p != nil && w.needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
 		found.problemID = p.ID

@@ -75,3 +75,17 @@ func TestAFailedTestPodCountsUntilOneStartsOnItsNode(t *testing.T) {
 		}
 	}
 }
+
+func TestAStopgapDoesNotWaitForItsCauseToEnd(t *testing.T) {
+	now := time.Now()
+	w := watch{Loop: &Loop{Console: &console.Console{Now: func() time.Time { return now }}}, proof: proof.Proof{IsStopgap: true}}
+	if !w.cannotPass(proof.Result{Verdict: proof.Improved, Restored: "API writes are fast on cp-1"}) {
+		t.Error("it waits although the work has recovered")
+	}
+	if w.cannotPass(proof.Result{Verdict: proof.NotFixed}) {
+		t.Error("it gives up at the first look")
+	}
+	if now = now.Add(settleTime); !w.cannotPass(proof.Result{Verdict: proof.NotFixed}) {
+		t.Error("it still waits although nothing has changed")
+	}
+}

@@ -1,7 +1,7 @@
 package proof
 
 import (
-	"fmt"
+	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/budget"
@@ -41,28 +41,42 @@ func (x Proof) testLatency(seen Observation) []Test {
 	if x.Latency == nil {
 		return nil
 	}
-	was := *x.Latency
-	t := Test{Kind: OfLatency, State: Idle} // a workqueue that has drained has no budget
-	if was.Work.Verb() != "" {
-		t.State, t.Text = Unseen, "the latency of "+was.Target.String()+" could not be measured"
-	}
-	for _, now := range seen.Report.Budgets {
-		if now.Work != was.Work || now.Queue != was.Queue || !now.Target.Is(was.Target) {
-			continue
-		}
-		t.Text = fmt.Sprintf("%s %s (before: %s", subjects[was.Work], checks.Seconds(now.Seconds), checks.Seconds(was.Seconds))
-		if was.UsualSeconds > 0 {
-			t.Text += ", usually " + checks.Seconds(was.UsualSeconds)
-		}
-		t.Text += ")"
-		switch {
-		case now.Seconds <= limitOf(was):
-			t.State, t.isWork = Passes, true
-		case now.Seconds <= was.Seconds/2:
-			t.State = Better
-		default:
-			t.State = Fails
+	tests := []Test{x.testBudget(*x.Latency, seen.Report)}
+	for _, other := range x.OtherLatencies {
+		if t := x.testBudget(other, seen.Report); t.State != Unseen { // a server may get no such request in a short window
+			tests = append(tests, t)
 		}
 	}
-	return []Test{t}
+	return tests
+}
+
+func (x Proof) testBudget(was budget.Budget, rep *report.Report) Test {
+	i := slices.IndexFunc(rep.Budgets, func(now budget.Budget) bool {
+		return now.Work == was.Work && now.Queue == was.Queue && now.Target.Is(was.Target)
+	})
+	switch {
+	case i < 0 && was.Work.Verb() == "": // a workqueue that has drained has no budget
+		return Test{Kind: OfLatency, State: Idle}
+	case i < 0:
+		return Test{Kind: OfLatency, State: Unseen, Text: "the latency of " + was.Target.String() + " could not be measured"}
+	}
+	now := rep.Budgets[i]
+	t := Test{Kind: OfLatency, Text: subjects[was.Work] + " " + checks.Seconds(now.Seconds), server: was.Target.Name}
+	if len(x.OtherLatencies) > 0 {
+		t.Text += " on " + t.server
+	}
+	t.Text += " (before: " + checks.Seconds(was.Seconds)
+	if was.UsualSeconds > 0 {
+		t.Text += ", usually " + checks.Seconds(was.UsualSeconds)
+	}
+	t.Text += ")"
+	switch {
+	case now.Seconds <= limitOf(was):
+		t.State, t.isWork = Passes, true
+	case now.Seconds <= was.Seconds/2:
+		t.State = Better
+	default:
+		t.State = Fails
+	}
+	return t
 }

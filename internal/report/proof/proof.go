@@ -8,6 +8,8 @@
 //   - The instances that did not take over from a failed leader work too (standbys.go).
 //   - The room that was made in etcd lasts (growth.go).
 //
+// A repair that leaves the cause in place, such as a new etcd leader, needs only make the work faster to count as an improvement (stopgap.go).
+//
 // The tests alone give the result. Other problems of a later report only explain a test that fails.
 package proof
 
@@ -58,6 +60,9 @@ type Proof struct {
 
 	// Latency is the slow work, without its parts.
 	Latency *budget.Budget `json:"latency,omitempty"`
+	// IsStopgap says that the repair leaves the cause in place. OtherLatencies are then the same work on other API servers.
+	IsStopgap      bool            `json:"isStopgap,omitempty"`
+	OtherLatencies []budget.Budget `json:"otherLatencies,omitempty"`
 	// NeedsWindow says that a test rests on a rate, which one sample does not show.
 	NeedsWindow bool `json:"needsWindow,omitempty"`
 	// WatchesGrowth says that the repair makes room in etcd, which a client may fill again.

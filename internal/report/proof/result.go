@@ -65,6 +65,8 @@ type Test struct {
 	function  function.Function
 	victims   []pending.Victim
 	otherNode string
+	// server is the instance whose latency was tested.
+	server string
 }
 
 // A Verdict is how a repair has ended.
@@ -83,7 +85,7 @@ type Result struct {
 	Verdict Verdict
 	// Evidence has the clauses of the tests that decide, the most telling one first.
 	Evidence []string
-	// Restored says what works again, if an outage has ended but the problem is only improved.
+	// Restored says what works again, if the problem is only improved.
 	Restored string
 	// Remaining is the problem of the report that makes a test fail. It may be nil, or another than the repaired one.
 	Remaining *report.Problem
@@ -101,6 +103,7 @@ func (x Proof) Judge(seen Observation) Result {
 	tests := slices.Concat(x.testLatency(seen), x.testVictims(seen), x.testFunctions(seen), x.testFindings(seen),
 		x.testStandbys(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
+	restored := x.allowForStopgap(tests)
 	r := Result{Tests: tests}
 	switch {
 	case r.has(Fails):
@@ -111,6 +114,7 @@ func (x Proof) Judge(seen Observation) Result {
 		r.decide(CannotTell, Pending, Unseen)
 	case r.has(Better):
 		r.decide(Improved, Better)
+		r.Restored = restored
 		if i := slices.IndexFunc(tests, func(t Test) bool { return t.Kind == OfFunction && t.State == Passes }); i >= 0 && x.IsOutage {
 			r.Restored = tests[i].Text
 		}

@@ -1,0 +1,65 @@
+package proof
+
+import (
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
+	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/report"
+)
+
+// OfRepair returns the proof of one repair of a problem.
+//
+// A stopgap leads the work around a cause that stays. For example, a new etcd leader does not repair the old one's slow link,
+// and the API server beside that member stays slow. So each API server that was slow is tested.
+func OfRepair(rep *report.Report, p report.Problem, repair report.Repair) Proof {
+	x := Of(rep, p)
+	x.IsStopgap = isStopgap(repair)
+	if !x.IsStopgap || x.Latency == nil {
+		return x
+	}
+	for _, b := range rep.Budgets {
+		if b.Work == x.Latency.Work && !b.Target.Is(x.Latency.Target) && b.Seconds > limitOf(b) {
+			b.Parts = nil
+			x.OtherLatencies = append(x.OtherLatencies, b)
+		}
+	}
+	return x
+}
+
+func isStopgap(repair report.Repair) bool {
+	for _, step := range repair.Planned() {
+		for _, fix := range step.Fixes {
+			if !edit.LeavesCause(fix.Action) {
+				return false
+			}
+		}
+	}
+	return len(repair.Planned()) > 0
+}
+
+var plurals = map[budget.Work]string{budget.Write: "API writes", budget.Read: "API reads"}
+
+// allowForStopgap excuses the tests that a stopgap cannot pass, once it has made some of the work faster.
+// It returns what has recovered, if anything has.
+func (x Proof) allowForStopgap(tests []Test) (restored string) {
+	isFaster := func(t Test) bool { return t.Kind == OfLatency && (t.State == Passes || t.State == Better) }
+	if !x.IsStopgap || !slices.ContainsFunc(tests, isFaster) {
+		return ""
+	}
+	var recovered []string
+	for i, t := range tests {
+		switch {
+		case t.State == Fails && t.Kind != OfFunction && t.Kind != OfVictims:
+			tests[i].State = Better
+		case t.State == Passes && t.Kind == OfLatency:
+			recovered = append(recovered, t.server)
+		}
+	}
+	if len(recovered) == 0 || plurals[x.Latency.Work] == "" {
+		return ""
+	}
+	slices.Sort(recovered)
+	return plurals[x.Latency.Work] + " are fast on " + checks.List(recovered, maxNodes)
+}
