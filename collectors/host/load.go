@@ -212,12 +212,9 @@ func (s Span) Flows() map[string]Flow {
 	return out
 }
 
-// RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least in the first of these groups of connections
-// that the peer has. A connection that lasted through the window counts with the worse of its two samples.
-//
-//  1. Those that lasted and were busy.
-//  2. Those that lasted and sent little, if delayed ACKs do not explain their RTT. Two etcd followers have only such connections.
-//  3. New ones.
+// RoundTrips returns the RTT to each peer's IP address, in seconds. It is the least among the busy connections that lasted through the
+// window, each with the worse of its two samples. Two etcd followers have no busy connection. Their RTT is the least among the new
+// connections, or the least among the quiet ones if that is higher and delayed ACKs do not explain it.
 func (s Span) RoundTrips() map[string]float64 {
 	const (
 		busySegments = 10   // the smoothed RTT follows a change within about eight
@@ -243,8 +240,11 @@ func (s Span) RoundTrips() map[string]float64 {
 			quiet[x.Peer] = min(cmp.Or(quiet[x.Peer], rtt), rtt)
 		}
 	}
-	maps.DeleteFunc(quiet, func(_ string, rtt float64) bool { return rtt <= delayedACK })
-	maps.Copy(all, quiet)
+	for peer, rtt := range quiet {
+		if rtt > delayedACK {
+			all[peer] = max(all[peer], rtt)
+		}
+	}
 	maps.Copy(all, busy)
 	return all
 }
