@@ -8,15 +8,16 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// separateRerun takes a first step that only runs ktriage again out of the fix. If the repair is certain, that leads, and the run
-// becomes an option. Otherwise the run and the other read-only steps come first, in their own row.
+// separateRerun takes a first step that only runs ktriage again out of the fix. If the repair is certain and has a command, it leads.
+// The run then becomes an option. Otherwise the run and the other read-only steps come first, in their own row.
 func (rows Rows) separateRerun(p report.Problem) {
 	steps, fix := p.Steps(), rows[Fix]
 	if len(fix) < 2 || steps[0].Parts == nil || !steps[0].Parts.Rerun {
 		return
 	}
 	isUncertain := func(s report.Remedy) bool {
-		return s.Risk == checks.Dangerous || (s.Parts != nil && (s.Parts.Decides || s.Parts.If != ""))
+		isOnlyWords := s.Role == checks.Repair && !s.Then && s.Command == ""
+		return isOnlyWords || s.Risk == checks.Dangerous || (s.Parts != nil && (s.Parts.Decides || s.Parts.If != ""))
 	}
 	isReferredTo := startsWithPlan(p) || slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.UndoCommand != "" }) // by its number
 	if p.Confidence != diagnose.Confirmed || slices.ContainsFunc(steps, isUncertain) || isReferredTo {

@@ -23,6 +23,8 @@ func TestTheRowsOfSteps(t *testing.T) {
 			Undo: "run close", UndoCommand: "close", Parts: &advice.Parts{Action: "open the port", Where: node, Unless: "it is meant"},
 		}
 	}
+	move := repair(advice.Parts{Action: "move it"})
+	move.Command = "mv"
 	owned := repair(advice.Parts{Action: "edit it", Source: "Flux owns it"})
 	owned.Alternative, owned.Reverts = true, "Flux reverts this edit"
 	for name, tt := range map[string]struct {
@@ -31,12 +33,16 @@ func TestTheRowsOfSteps(t *testing.T) {
 		want       []string
 	}{
 		"a certain repair comes before another run": {
-			diagnose.Confirmed, []report.Remedy{rerun, repair(advice.Parts{Action: "move it"})},
-			[]string{"fix 0 Move it.", "options 0 Run again. That run may find a more exact repair: ktriage doctor --ssh"},
+			diagnose.Confirmed, []report.Remedy{rerun, move},
+			[]string{"fix 0 Move it: mv", "options 0 Run again. That run may find a more exact repair: ktriage doctor --ssh"},
+		},
+		"one without a command comes after it": {
+			diagnose.Confirmed, []report.Remedy{rerun, repair(advice.Parts{Action: "install it"})},
+			[]string{"next 1 Run again: ktriage doctor --ssh", "fix 2 Install it."},
 		},
 		"a likely one comes after it": {
-			diagnose.Likely, []report.Remedy{rerun, repair(advice.Parts{Action: "move it"})},
-			[]string{"next 1 Run again: ktriage doctor --ssh", "fix 2 Move it."},
+			diagnose.Likely, []report.Remedy{rerun, move},
+			[]string{"next 1 Run again: ktriage doctor --ssh", "fix 2 Move it: mv"},
 		},
 		"so does a last resort": {
 			diagnose.Confirmed, []report.Remedy{rerun, repair(advice.Parts{Action: "restore", If: "all is lost"})},
