@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/functions"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -49,13 +50,16 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 	waiting, _ := checks.One(p, pods.Waiting)
 	events, _ := checks.One(p, pods.LateStarts)
 	failed := failedStarts(a, waiting, events)
-	var stuck []string
+	var stuck, young []string
 	var newer []pods.Waiter // than the last start on any node
 	for _, node := range slices.Sorted(maps.Keys(failed)) {
 		first := longestWaiting(failed[node])
 		age := waiting.At.Sub(first.Since)
-		if age >= settle || (age >= sharedSettle && first.Cause == pods.Starting && independentFailures(failed[node], events)) {
+		switch {
+		case age >= patienceWith(failed[node], events):
 			stuck = append(stuck, node)
+		case age >= inFlight && first.Cause == pods.Starting:
+			young = append(young, node)
 		}
 		starts := slices.Collect(maps.Values(comparableStarts(a, first, events)))
 		if age >= inFlight && !slices.ContainsFunc(starts, first.Since.Before) {
@@ -63,7 +67,8 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		}
 	}
 	everywhere := failsOnEveryNode(p, a, stuck, failed, events)
-	for _, node := range stuck[:min(len(stuck), mostNodes)] {
+	reported := slices.Concat(stuck, young)
+	for _, node := range reported[:min(len(reported), mostNodes)] {
 		w := longestWaiting(failed[node])
 		told := events[w.ID()]
 		why, message := "the kubelet has not acknowledged the pod", ""
@@ -76,6 +81,9 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		cause.ExplainAny(v.On(condition.Kubelet, node).During(w.Since, time.Time{}))
 		if v.Observation.Blames != "" {
 			v.Note(checks.NoteReason, "%s", cause.Diagnosis)
+		}
+		if slices.Contains(young, node) {
+			timeline.Grace{Age: waiting.At.Sub(w.Since), Wait: patienceWith(failed[node], events)}.Apply(v)
 		}
 	}
 	var unexercised string
@@ -91,6 +99,14 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		return ""
 	}
 	return unexercised
+}
+
+// patienceWith returns how long the pods of one node may fail to start.
+func patienceWith(failed []pods.Waiter, events map[string]pods.Told) time.Duration {
+	if longestWaiting(failed).Cause == pods.Starting && independentFailures(failed, events) {
+		return sharedSettle
+	}
+	return settle
 }
 
 // comparableStarts returns when each node last started a pod that needed what w waits for.
@@ -152,7 +168,7 @@ func failsOnEveryNode(p *checks.Pass, a functions.Activity, stuck []string, fail
 
 // independentFailures reports whether neither one pod template nor one namespace's token and root CA explain all failures.
 func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
-	if slices.ContainsFunc(all, func(w pods.Waiter) bool { return isOfNodeNetwork(events[w.ID()]) || isOfRuntime(events[w.ID()]) }) {
+	if slices.ContainsFunc(all, func(w pods.Waiter) bool { return isOfNodeNetwork(events[w.ID()]) || stopsAllPods(events[w.ID()]) }) {
 		return true
 	}
 	return ofSeveralWorkloads(all) && slices.ContainsFunc(all, func(w pods.Waiter) bool {
@@ -171,15 +187,10 @@ func isOfNodeNetwork(e pods.Told) bool {
 	return isSandboxFailure(e) && isOfPlugin && brokenPlugin().MatchString(e.Message)
 }
 
-// isOfRuntime reports whether an Event names a wrong setting of the container runtime, such as its cgroup driver.
-// A missing handler stops only the pods of one RuntimeClass.
-func isOfRuntime(e pods.Told) bool {
+// stopsAllPods reports whether an Event has an error that every new pod of the node meets, such as a wrong cgroup driver.
+func stopsAllPods(e pods.Told) bool {
 	result, isKnown := interpret.Message(interpret.EmitterNamed(string(condition.Kubelet)), e.Message)
-	if !isKnown || !isSandboxFailure(e) || result.Entry.ID == "runtime-handler-missing" {
-		return false
-	}
-	kind, blames := result.Condition()
-	return cmp.Or(blames, kind) == condition.RuntimeMisconfigured
+	return isKnown && isSandboxFailure(e) && result.Entry.Has(interpret.AllPods)
 }
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.

@@ -3,6 +3,7 @@ package report
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -23,8 +24,8 @@ type Young struct {
 	After string `json:"after,omitempty"`
 	// IsLatestAttempt says that the work has met an error, and that its function has not been seen to work since.
 	IsLatestAttempt bool `json:"-"`
-	// IsRefused says that the scheduler has found no node for it, and that its grace period ends within a minute.
-	IsRefused bool `json:"-"`
+	// DueIn is the rest of its grace period, if it has met an error and that period is at most a minute.
+	DueIn time.Duration `json:"-"`
 }
 
 // mostYoung keeps the report of a busy cluster small.
@@ -40,7 +41,9 @@ func youngWork(r Run, functions []function.Status) (out []Young) {
 		x.IsLatestAttempt = len(work.Quotes) > 0 && slices.ContainsFunc(functions, func(f function.Status) bool {
 			return f.State == function.Unknown && isAttemptAt(work.Finding, f.Name)
 		})
-		x.IsRefused = work.Observation.Kind == condition.PodsUnschedulable && work.Has(timeline.DueSoon)
+		if left, isDueSoon := checks.Attachment[timeline.TimeLeft](work.Finding); isDueSoon && len(work.Quotes) > 0 {
+			x.DueIn = time.Duration(left)
+		}
 		out = append(out, x)
 	}
 	return out
@@ -64,11 +67,12 @@ func (r *Report) FirstVictim() *Young {
 	return nil
 }
 
-// Undecided returns the waiting work that is worth a second look, or nil. A refused pod is, although others are scheduled.
+// Undecided returns the waiting work that is worth a second look, or nil. Work that has met an error is, even if other
+// work succeeds. Otherwise an older, harmless problem would lead the report in the first seconds of an incident.
 func (r *Report) Undecided() *Young {
-	refused := slices.IndexFunc(r.Young, func(work Young) bool { return work.IsRefused })
-	if victim := r.FirstVictim(); victim != nil || refused < 0 {
+	due := slices.IndexFunc(r.Young, func(work Young) bool { return work.DueIn > 0 })
+	if victim := r.FirstVictim(); victim != nil || due < 0 {
 		return victim
 	}
-	return &r.Young[refused]
+	return &r.Young[due]
 }

@@ -126,8 +126,8 @@ func awaitsScheduler(rep *report.Report) bool {
 // stuckAfter is a little more than the grace period of most waiting work.
 const stuckAfter = controllers.Patience + 5*time.Second
 
-// refusedAfter is a little more than the grace period of an unschedulable pod, on a cluster without an autoscaler.
-const refusedAfter = 33 * time.Second
+// dueMargin allows for timestamps that have whole seconds, and for the clock of another machine.
+const dueMargin = 3 * time.Second
 
 // secondLook returns how long to wait before a live run is repeated, or 0. Waiting work may be the first victim of a fault.
 // A run whose duration the user has chosen is not repeated, nor is one that has found an outage.
@@ -138,11 +138,10 @@ func (d DoctorOptions) secondLook(rep *report.Report) time.Duration {
 	if work == nil || !isLive || hasOwnDuration || rep.Status == checks.Critical {
 		return 0
 	}
-	waited := seconds(work.Seconds + rep.DurationSeconds)
-	if rep.FirstVictim() == nil && seconds(work.Seconds) < refusedAfter {
-		return max(time.Second, refusedAfter-waited).Round(time.Second)
+	if work.DueIn > 0 {
+		return max(time.Second, work.DueIn+dueMargin-seconds(rep.DurationSeconds)).Round(time.Second)
 	}
-	return max(0, stuckAfter-waited).Round(time.Second)
+	return max(0, stuckAfter-seconds(work.Seconds+rep.DurationSeconds)).Round(time.Second)
 }
 
 func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *report.Report) (Outcome, error) {

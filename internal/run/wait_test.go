@@ -101,7 +101,7 @@ func TestARunLooksAgainIfWorkWaitsJustAfterAChange(t *testing.T) {
 		"the run is recorded":            {DoctorOptions{Record: "x"}, waiting(checks.OK, 15, "a flag"), 40 * time.Second},
 		"nothing was changed":            {DoctorOptions{}, waiting(checks.OK, 15, ""), 0},
 		"nothing has worked since":       {DoctorOptions{}, &report.Report{DurationSeconds: 10, Young: []report.Young{{Seconds: 22, IsLatestAttempt: true}}}, 33 * time.Second},
-		"only one pod is refused":        {DoctorOptions{}, &report.Report{DurationSeconds: 10, Young: []report.Young{{Seconds: 15, IsRefused: true}}}, 8 * time.Second},
+		"only one pod is refused":        {DoctorOptions{}, &report.Report{DurationSeconds: 10, Young: []report.Young{{Seconds: 15, DueIn: 15 * time.Second}}}, 8 * time.Second},
 		"it has a longer grace period":   {DoctorOptions{}, waiting(checks.OK, 200, "a flag"), 0},
 		"there is an outage already":     {DoctorOptions{}, waiting(checks.Critical, 15, "a flag"), 0},
 		"the user chose the window":      {DoctorOptions{Source: Options{WindowSet: true}}, waiting(checks.OK, 15, "a flag"), 0},

@@ -42,6 +42,9 @@ func (g Grace) Waiting() bool {
 // DueSoon marks a condition whose grace period is at most a minute.
 const DueSoon c.Flag = "due-soon"
 
+// A TimeLeft is attached to a finding that is [DueSoon]. It is the rest of the grace period.
+type TimeLeft time.Duration
+
 // Apply turns a warning or critical verdict into advice while it is inside its grace period. The diagnosis can still use it to
 // explain a symptom. Unless the condition has only just begun, the report mentions it as [c.TooYoung].
 func (g Grace) Apply(v *checks.Verdict) *checks.Verdict {
@@ -57,7 +60,7 @@ func (g Grace) Apply(v *checks.Verdict) *checks.Verdict {
 		v.Flag(c.TooYoung)
 	}
 	if isTimed && g.Wait <= time.Minute {
-		v.Flag(DueSoon)
+		v.Flag(DueSoon).Attach(TimeLeft(g.Wait - g.Age))
 	}
 	return v.Flag(c.InGrace)
 }
