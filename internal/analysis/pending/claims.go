@@ -214,7 +214,7 @@ func (g *grouper) forClaim(namespace, name string) (Change, bool) {
 	switch asked, former := claim.Spec.StorageClassName, g.formerVolumes(claim); {
 	case asked == nil && len(former) > 0:
 		return decide(fmt.Sprintf("decide whether %s needs its earlier data on the Released volume %s; a StorageClass would give it an empty volume",
-			claimNamed(namespace, name), checks.List(former, 3))).after("compare the volumes", sh("kubectl get persistentvolumes").limited()), true
+			claimNamed(namespace, name), checks.List(former, 3))).afterListingVolumes("compare the volumes"), true
 	case asked == nil && len(dynamic) > 1: // a guess is no step of a plan
 		return decide(fmt.Sprintf("give %s one of the StorageClasses %s, which cannot be changed later", claimNamed(namespace, name), checks.List(dynamic, 3))).
 			after("list the StorageClasses", sh("kubectl get storageclasses")), true

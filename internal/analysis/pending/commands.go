@@ -198,7 +198,7 @@ func (s subject) create(e fit.Edit) (c Change) {
 	case e.Kind == fit.CreateClaim && ephemeral:
 		return c.after("see why the controller manager does not create it", s.describe())
 	case e.Kind == fit.CreateVolume:
-		return c.after("list the existing volumes", sh("kubectl get persistentvolumes").limited())
+		return c.afterListingVolumes("list the existing volumes")
 	case e.Kind == fit.CreateClass && e.Object.Kind == fit.DeviceClasses:
 		return c.after("list the existing classes", sh("kubectl get deviceclasses"))
 	case e.Kind == fit.CreateClass && v.Driver == "":

@@ -78,6 +78,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -381,12 +382,14 @@ type grouper struct {
 	blockers   func() []closure
 	sweeps     func() map[string]bool
 	tolerated  func() map[string]bool
+	released   func() map[types.NamespacedName][]string
 }
 
 func newGrouper(in Input) *grouper {
 	g := &grouper{in: in, by: map[string]*Group{}, spans: map[string]span{}, logged: loggedByAutoscaler(in.Logs)}
 	g.victims, g.operations, g.closures = sync.OnceValue(g.findVictims), sync.OnceValue(g.findOperations), sync.OnceValue(g.findClosures)
 	g.sweeps, g.tolerated, g.blockers = sync.OnceValue(g.findSweeps), sync.OnceValue(g.findTolerated), sync.OnceValue(g.findBlockers)
+	g.released = sync.OnceValue(g.findReleased)
 	if in.World != nil {
 		c := in.World.Cluster
 		if len(in.Configured) > 0 && len(c.Profiles) == 0 {

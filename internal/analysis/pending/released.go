@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -14,14 +15,28 @@ import (
 )
 
 // formerVolumes names the Released volumes of earlier claims with the name of a claim.
-func (g *grouper) formerVolumes(claim *corev1.PersistentVolumeClaim) (names []string) {
+func (g *grouper) formerVolumes(claim *corev1.PersistentVolumeClaim) []string {
+	return g.released()[types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name}]
+}
+
+// findReleased returns the sorted names of the Released volumes, by their former claim.
+func (g *grouper) findReleased() map[types.NamespacedName][]string {
+	byClaim := map[types.NamespacedName][]string{}
 	for _, v := range g.in.World.PersistentVolumes {
-		if r := v.Spec.ClaimRef; r != nil && v.Status.Phase == corev1.VolumeReleased && r.Namespace == claim.Namespace && r.Name == claim.Name {
-			names = append(names, v.Name)
+		if r := v.Spec.ClaimRef; r != nil && v.Status.Phase == corev1.VolumeReleased {
+			claim := types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
+			byClaim[claim] = append(byClaim[claim], v.Name)
 		}
 	}
-	slices.Sort(names)
-	return names
+	for _, names := range byClaim {
+		slices.Sort(names)
+	}
+	return byClaim
+}
+
+// afterListingVolumes starts a change with a look at the volumes.
+func (c Change) afterListingVolumes(title string) Change {
+	return c.after(title, sh("kubectl get persistentvolumes").limited())
 }
 
 // giveReleased returns the change that binds a claim to the Released volume that matches it best. A binding cannot be undone,
@@ -40,21 +55,21 @@ func (g *grouper) giveReleased(claim *corev1.PersistentVolumeClaim) (Change, boo
 	summary := fmt.Sprintf("give the Released volume %s to %s; it still has the data of the deleted claim %s/%s", volume, to, former.Namespace, former.Name)
 	// A claim of the same name may have been deleted to be rid of the data, or by the namespace's last tenant.
 	const isStale = "the data that is still on the volume is stale or belongs to another workload"
-	listVolumes := sh("kubectl get persistentvolumes").limited()
-	switch isOwn := slices.Contains(own, volume); {
+	isOwn := slices.Contains(own, volume)
+	switch {
 	case isNamed:
 	case isOwn && len(own) > 1:
 		summary = fmt.Sprintf("give %s the Released volume that has its latest data; earlier claims of that name had %s", to, checks.List(own, 4))
-		return decide(summary).unless(isStale).after("compare the volumes", listVolumes), true
+		return decide(summary).unless(isStale).afterListingVolumes("compare the volumes"), true
 	case !isOwn && g.isAwaited(former, claim):
 		return Change{}, false
 	case !isOwn:
-		return decide(summary).unless(isStale).after("compare the volumes", listVolumes), true
+		return decide(summary).unless(isStale).afterListingVolumes("compare the volumes"), true
 	}
 	binding := podedit.Set("spec.claimRef", podedit.JSON(corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name}))
 	c := Workload{Kind: "PersistentVolume", Name: volume}.edits(summary, effect.Cost{}, binding).unless(isStale)
 	c.Harm = fit.NoHarm
-	if slices.Contains(own, volume) {
+	if isOwn {
 		c.reach = eachClaim
 	}
 	c.leavesObstacle = slices.ContainsFunc(g.in.World.PersistentVolumes, func(v *corev1.PersistentVolume) bool {

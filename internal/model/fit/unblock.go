@@ -11,9 +11,9 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-)
 
-const defaultClass = "storageclass.kubernetes.io/is-default-class"
+	"github.com/ktriage/ktriage/internal/kube"
+)
 
 // unblocked finds the ways by which nothing blocks the pod on every node. Where
 // nothing does, that is the beginning itself.
@@ -121,7 +121,7 @@ func createClaim(v variant, name string, kind ChangeKind) []edit {
 		}
 	}
 	slices.SortStableFunc(classes, func(a, b *storagev1.StorageClass) int {
-		return strings.Compare(b.Annotations[defaultClass], a.Annotations[defaultClass])
+		return strings.Compare(b.Annotations[kube.DefaultClassAnnotation], a.Annotations[kube.DefaultClassAnnotation])
 	})
 	var out []edit
 	for _, c := range classes[:min(4, len(classes))] {

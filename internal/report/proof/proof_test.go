@@ -400,7 +400,7 @@ func TestARepairOfOneInstanceLeavesTheStandbysThatDidNotTakeOver(t *testing.T) {
 		if got.Verdict != tt.want {
 			t.Errorf("%s: got %s with %q, want %s", name, got.Verdict, got.Evidence, tt.want)
 		}
-		const left = "kube-controller-manager on cp-2 did not take over during the outage, and is not seen to work now"
+		const left = "kube-controller-manager did not take over on cp-2 during the outage, and nothing shows that it works there now"
 		if tt.want == Improved && (got.Evidence[0] != left || got.OtherNode() != "cp-2" || got.Restored != "controllers act on changes") {
 			t.Errorf("%s: got %q, the node %q and %q", name, got.Evidence, got.OtherNode(), got.Restored)
 		}

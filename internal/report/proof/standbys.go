@@ -62,6 +62,6 @@ func (x Proof) testStandbys(seen Observation) []Test {
 		return nil
 	}
 	slices.Sort(nodes)
-	text := string(x.Standbys[0].Program) + " on " + checks.List(nodes, maxNodes) + " did not take over during the outage, and is not seen to work now"
+	text := string(x.Standbys[0].Program) + " did not take over on " + checks.List(nodes, maxNodes) + " during the outage, and nothing shows that it works there now"
 	return []Test{{Kind: OfState, State: Better, Text: text, otherNode: nodes[0]}}
 }
