@@ -29,7 +29,9 @@ func proofOfRecipe(before *state, slowest int, recipe edit.RecipeID) Proof {
 }
 
 func TestANewLeaderImprovesASlowLink(t *testing.T) {
-	slowLink := func(seconds ...float64) *state { return at(-time.Minute).problem("slow link", "rtt").writes(seconds...) }
+	slowLink := func(seconds ...float64) *state {
+		return at(-time.Minute).problem("slow link", "rtt").writes(seconds...)
+	}
 	x := proofOfRecipe(slowLink(0.78, 0.31, 0.62), 0, edit.MoveLeader)
 	got := expect(t, "two servers recover", x, slowLink(0.015, 0.32, 0.02), Improved, "API writes take 320ms on cp-2 (before: 310ms, usually 20ms)")
 	if got.Restored != "API writes are fast on cp-1 and cp-3" || !strings.HasSuffix(got.Evidence[1], "slow link") {
