@@ -58,7 +58,7 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		switch {
 		case age >= patienceWith(failed[node], events):
 			stuck = append(stuck, node)
-		case age >= inFlight && first.Cause == pods.Starting:
+		case age >= inFlight && first.Cause == pods.Starting && !hasFlag(events[first.ID()], interpret.Startup): // as on a node that joins
 			young = append(young, node)
 		}
 		starts := slices.Collect(maps.Values(comparableStarts(a, first, events)))
@@ -188,9 +188,12 @@ func isOfNodeNetwork(e pods.Told) bool {
 }
 
 // stopsAllPods reports whether an Event has an error that every new pod of the node meets, such as a wrong cgroup driver.
-func stopsAllPods(e pods.Told) bool {
+func stopsAllPods(e pods.Told) bool { return isSandboxFailure(e) && hasFlag(e, interpret.AllPods) }
+
+// hasFlag reports whether the catalogue gives the error of an Event a flag.
+func hasFlag(e pods.Told, flag interpret.Flag) bool {
 	result, isKnown := interpret.Message(interpret.EmitterNamed(string(condition.Kubelet)), e.Message)
-	return isKnown && isSandboxFailure(e) && result.Entry.Has(interpret.AllPods)
+	return isKnown && result.Entry.Has(flag)
 }
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.

@@ -29,11 +29,12 @@ func TestRoundTrips(t *testing.T) {
 
 func TestQuietConnectionsShowASlowLinkButNotADelayedACK(t *testing.T) {
 	s := Span{
-		First: &Load{Sockets: []Socket{{1, "distant", 120, 0, 0.3}, {2, "near", 120, 0, 0.04}, {3, "busy", 9, 0, 0.3}, {4, "busy", 9, 0, 0.002}}},
+		First: &Load{Sockets: []Socket{{1, "distant", 120, 0, 0.3}, {2, "near", 120, 0, 0.04}, {3, "busy", 9, 0, 0.3}, {4, "busy", 9, 0, 0.002}, {7, "healed", 9, 0, 0.3}}},
 		Last: Load{Sockets: []Socket{
 			{1, "distant", 123, 0, 0.3}, {5, "distant", 14, 0, 0.005},
 			{2, "near", 123, 0, 0.04}, {6, "near", 14, 0, 0.005},
 			{3, "busy", 11, 0, 0.3}, {4, "busy", 90, 0, 0.002},
+			{7, "healed", 12, 0, 0.2},
 		}},
 	}
 	if got, want := s.RoundTrips(), map[string]float64{"distant": 0.3, "near": 0.005, "busy": 0.002}; !maps.Equal(got, want) {

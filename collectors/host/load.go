@@ -236,7 +236,7 @@ func (s Span) RoundTrips() map[string]float64 {
 			all[x.Peer] = min(cmp.Or(all[x.Peer], rtt), rtt)
 		case x.Sent >= was.Sent+busySegments:
 			busy[x.Peer] = min(cmp.Or(busy[x.Peer], rtt), rtt)
-		case x.Sent > was.Sent:
+		case x.Sent > was.Sent && x.RTT >= 0.9*was.RTT: // one that falls still remembers a delay that has ended
 			quiet[x.Peer] = min(cmp.Or(quiet[x.Peer], rtt), rtt)
 		}
 	}

@@ -39,6 +39,7 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	if loop.View, err = a.diagnosisOptions(f); err != nil {
 		return err
 	}
+	loop.View.LooksOnce = true // only the choice of the first problem waits for work that has just begun to fail
 	loop.RunCanary = x.Canary(loop.View.Source.Probe.Options)
 	loop.Again = f.again
 	loop.JSON = f.wantsJSON()

@@ -33,6 +33,7 @@ type DoctorOptions struct {
 
 	UpgradeTo  int  // see Job
 	Quick      bool // finish early, unless an option needs the window
+	LooksOnce  bool // the run is not repeated for work that has just begun to wait
 	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
 
 	Wait    time.Duration  // how long to repeat the run until it passes
@@ -82,7 +83,7 @@ func (env *Env) Doctor(ctx context.Context, d DoctorOptions) (out Outcome, err e
 		return out, err
 	}
 	if pause := d.secondLook(out.Report); pause > 0 {
-		env.Note("%s: work has only just begun to wait, so ktriage looks again in %s; --window 10s skips that", term.Clean(out.Report.Undecided().Target.String()), pause)
+		env.Note("%s: work has only just begun to wait, so ktriage looks again in %s", term.Clean(out.Report.Undecided().Target.String()), pause)
 		if Sleep(ctx, pause) == nil {
 			return env.doctorOnce(ctx, d, baseline)
 		}
@@ -134,7 +135,7 @@ const dueMargin = 3 * time.Second
 func (d DoctorOptions) secondLook(rep *report.Report) time.Duration {
 	work := rep.Undecided()
 	isLive := len(d.Source.From) == 0 && !rep.Remembered
-	hasOwnDuration := d.Source.WindowSet || d.Wait > 0 || d.Continue != nil
+	hasOwnDuration := d.LooksOnce || d.Source.WindowSet || d.Wait > 0 || d.Continue != nil
 	if work == nil || !isLive || hasOwnDuration || rep.Status == checks.Critical {
 		return 0
 	}

@@ -35,7 +35,7 @@ func (env *Env) doctorDespiteStalls(ctx context.Context, d DoctorOptions, baseli
 	if period <= d.Source.Window {
 		return out, nil
 	}
-	env.Note("etcd's disk stalls about every %s, so ktriage samples for that long; --window 10s skips that", checks.Span(period))
+	env.Note("etcd's disk stalls about every %s, so ktriage samples for that long", checks.Span(period))
 	d.Source.Window = period + windowStep
 	d.Source.WindowSet = true
 	d.Source.Timeout += period

@@ -105,6 +105,7 @@ func TestARunLooksAgainIfWorkWaitsJustAfterAChange(t *testing.T) {
 		"it has a longer grace period":   {DoctorOptions{}, waiting(checks.OK, 200, "a flag"), 0},
 		"there is an outage already":     {DoctorOptions{}, waiting(checks.Critical, 15, "a flag"), 0},
 		"the user chose the window":      {DoctorOptions{Source: Options{WindowSet: true}}, waiting(checks.OK, 15, "a flag"), 0},
+		"it serves a known problem":      {DoctorOptions{LooksOnce: true}, waiting(checks.OK, 15, "a flag"), 0},
 		"it is a capture":                {DoctorOptions{Source: Options{From: []string{"x"}}}, waiting(checks.OK, 15, "a flag"), 0},
 	} {
 		if got := tt.options.secondLook(tt.report); got != tt.want {

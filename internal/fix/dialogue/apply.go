@@ -134,7 +134,9 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	}
 	earlier := l.latest
 	wasHeld := !l.changeBegan.IsZero() && l.Console.Now().Sub(l.changeBegan) >= heldTime
-	result := l.prove(ctx, record.Problem, view, wait, wasHeld)
+	x := record.Problem
+	x.IsStopgap = x.IsStopgap && record.Stage == sequence.Applied
+	result := l.prove(ctx, x, view, wait, wasHeld)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)

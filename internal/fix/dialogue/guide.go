@@ -30,7 +30,7 @@ type tour struct {
 func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 	t := tour{passed: map[string]bool{}}
 	first := l.View
-	first.Quick = true
+	first.Quick, first.LooksOnce = true, false
 	if err := l.diagnose(ctx, first); err != nil {
 		return "", err
 	}

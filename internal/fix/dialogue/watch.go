@@ -159,7 +159,7 @@ func (w *watch) cannotPass(result proof.Result) bool {
 	case w.proof.IsStopgap && result.Restored != "": // it can do no more
 		return true
 	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal(),
-		result.Verdict == proof.NotFixed && w.proof.IsStopgap:
+		w.proof.IsStopgap && result.IsStillSlow():
 		found.verdict = result.Verdict
 	case p != nil && w.needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
 		found.problemID = p.ID

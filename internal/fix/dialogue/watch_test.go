@@ -82,10 +82,14 @@ func TestAStopgapDoesNotWaitForItsCauseToEnd(t *testing.T) {
 	if !w.cannotPass(proof.Result{Verdict: proof.Improved, Restored: "API writes are fast on cp-1"}) {
 		t.Error("it waits although the work has recovered")
 	}
-	if w.cannotPass(proof.Result{Verdict: proof.NotFixed}) {
-		t.Error("it gives up at the first look")
-	}
-	if now = now.Add(settleTime); !w.cannotPass(proof.Result{Verdict: proof.NotFixed}) {
-		t.Error("it still waits although nothing has changed")
+	for kind, givesUp := range map[proof.Kind]bool{proof.OfLatency: true, proof.OfFunction: false} {
+		failure := proof.Result{Verdict: proof.NotFixed, Tests: []proof.Test{{Kind: kind, State: proof.Fails}}}
+		w.obstacle = obstacle{}
+		if w.cannotPass(failure) {
+			t.Error("it gives up at the first look")
+		}
+		if now = now.Add(settleTime); w.cannotPass(failure) != givesUp {
+			t.Errorf("a test of kind %d keeps failing: got %t, want %t", kind, !givesUp, givesUp)
+		}
 	}
 }

@@ -16,12 +16,11 @@ func (rows Rows) separateRerun(p report.Problem) {
 		return
 	}
 	isUncertain := func(s report.Remedy) bool {
-		isOnlyWords := s.Role == checks.Repair && !s.Then && s.Command == ""
-		return isOnlyWords || s.Risk == checks.Dangerous || (s.Parts != nil && (s.Parts.Decides || s.Parts.If != ""))
+		return s.Risk == checks.Dangerous || (s.Parts != nil && (s.Parts.Decides || s.Parts.If != ""))
 	}
 	isReferredTo := startsWithPlan(p) || slices.ContainsFunc(steps, func(s report.Remedy) bool { return s.UndoCommand != "" }) // by its number
-	if p.Confidence != diagnose.Confirmed || slices.ContainsFunc(steps, isUncertain) || isReferredTo {
-		looks := p.Repairs()[0].First
+	looks := p.Repairs()[0].First
+	if p.Confidence != diagnose.Confirmed || steps[looks].Command == "" || slices.ContainsFunc(steps, isUncertain) || isReferredTo {
 		rows[Next], rows[Fix] = fix[:looks:looks], fix[looks:]
 		return
 	}

@@ -37,20 +37,30 @@ func limitOf(b budget.Budget) float64 {
 	return max(nearUsual*b.UsualSeconds, unnoticed)
 }
 
+// A latencyChange compares the mean latency of one instance, in seconds.
+type latencyChange struct {
+	server             string
+	before, now, limit float64
+}
+
+// hasHalved reports whether the latency was too high, and is at most half of that now.
+func (c latencyChange) hasHalved() bool { return c.before > c.limit && c.now <= c.before/2 }
+
 func (x Proof) testLatency(seen Observation) []Test {
 	if x.Latency == nil {
 		return nil
 	}
-	tests := []Test{x.testBudget(*x.Latency, seen.Report)}
+	tests := []Test{x.testBudget(*x.Latency, limitOf(*x.Latency), seen.Report)}
 	for _, other := range x.OtherLatencies {
-		if t := x.testBudget(other, seen.Report); t.State != Unseen { // a server may get no such request in a short window
+		// The diagnosis has not called this server slow, and it may get no such request in a short window.
+		if t := x.testBudget(other, max(limitOf(other), fast), seen.Report); t.State != Unseen {
 			tests = append(tests, t)
 		}
 	}
 	return tests
 }
 
-func (x Proof) testBudget(was budget.Budget, rep *report.Report) Test {
+func (x Proof) testBudget(was budget.Budget, limit float64, rep *report.Report) Test {
 	i := slices.IndexFunc(rep.Budgets, func(now budget.Budget) bool {
 		return now.Work == was.Work && now.Queue == was.Queue && now.Target.Is(was.Target)
 	})
@@ -61,9 +71,10 @@ func (x Proof) testBudget(was budget.Budget, rep *report.Report) Test {
 		return Test{Kind: OfLatency, State: Unseen, Text: "the latency of " + was.Target.String() + " could not be measured"}
 	}
 	now := rep.Budgets[i]
-	t := Test{Kind: OfLatency, Text: subjects[was.Work] + " " + checks.Seconds(now.Seconds), server: was.Target.Name}
+	t := Test{Kind: OfLatency, Text: subjects[was.Work] + " " + checks.Seconds(now.Seconds)}
+	t.latency = latencyChange{server: was.Target.Name, before: was.Seconds, now: now.Seconds, limit: limit}
 	if len(x.OtherLatencies) > 0 {
-		t.Text += " on " + t.server
+		t.Text += " on " + was.Target.Name
 	}
 	t.Text += " (before: " + checks.Seconds(was.Seconds)
 	if was.UsualSeconds > 0 {
@@ -71,9 +82,9 @@ func (x Proof) testBudget(was budget.Budget, rep *report.Report) Test {
 	}
 	t.Text += ")"
 	switch {
-	case now.Seconds <= limitOf(was):
+	case now.Seconds <= limit:
 		t.State, t.isWork = Passes, true
-	case now.Seconds <= was.Seconds/2:
+	case t.latency.hasHalved():
 		t.State = Better
 	default:
 		t.State = Fails

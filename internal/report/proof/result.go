@@ -65,8 +65,8 @@ type Test struct {
 	function  function.Function
 	victims   []pending.Victim
 	otherNode string
-	// server is the instance whose latency was tested.
-	server string
+	// latency is set if a latency was measured again.
+	latency latencyChange
 }
 
 // A Verdict is how a repair has ended.

@@ -12,7 +12,7 @@ import (
 // OfRepair returns the proof of one repair of a problem.
 //
 // A stopgap leads the work around a cause that stays. For example, a new etcd leader does not repair the old one's slow link,
-// and the API server beside that member stays slow. So each API server that was slow is tested.
+// and the API server beside that member stays slow. So every API server is tested.
 func OfRepair(rep *report.Report, p report.Problem, repair report.Repair) Proof {
 	x := Of(rep, p)
 	x.IsStopgap = isStopgap(repair)
@@ -20,7 +20,7 @@ func OfRepair(rep *report.Report, p report.Problem, repair report.Repair) Proof 
 		return x
 	}
 	for _, b := range rep.Budgets {
-		if b.Work == x.Latency.Work && !b.Target.Is(x.Latency.Target) && b.Seconds > limitOf(b) {
+		if b.Work == x.Latency.Work && !b.Target.Is(x.Latency.Target) {
 			b.Parts = nil
 			x.OtherLatencies = append(x.OtherLatencies, b)
 		}
@@ -41,11 +41,19 @@ func isStopgap(repair report.Repair) bool {
 
 var plurals = map[budget.Work]string{budget.Write: "API writes", budget.Read: "API reads"}
 
-// allowForStopgap excuses the tests that a stopgap cannot pass, once it has made some of the work faster.
-// It returns what has recovered, if anything has.
+// hasHelped reports whether a slow API server has become twice as fast, and all servers together at least a quarter faster.
+// Noise does not do both, and neither does a leader that only moves the delay to other servers.
+func hasHelped(tests []Test) bool {
+	var before, now float64
+	for _, t := range tests {
+		before, now = before+t.latency.before, now+t.latency.now
+	}
+	return now <= 0.75*before && slices.ContainsFunc(tests, func(t Test) bool { return t.latency.hasHalved() })
+}
+
+// allowForStopgap excuses the tests that a stopgap cannot pass, once it has helped. It returns what has recovered, if anything has.
 func (x Proof) allowForStopgap(tests []Test) (restored string) {
-	isFaster := func(t Test) bool { return t.Kind == OfLatency && (t.State == Passes || t.State == Better) }
-	if !x.IsStopgap || !slices.ContainsFunc(tests, isFaster) {
+	if !x.IsStopgap || !hasHelped(tests) {
 		return ""
 	}
 	var recovered []string
@@ -53,8 +61,8 @@ func (x Proof) allowForStopgap(tests []Test) (restored string) {
 		switch {
 		case t.State == Fails && t.Kind != OfFunction && t.Kind != OfVictims:
 			tests[i].State = Better
-		case t.State == Passes && t.Kind == OfLatency:
-			recovered = append(recovered, t.server)
+		case t.State == Passes && t.latency.hasHalved():
+			recovered = append(recovered, t.latency.server)
 		}
 	}
 	if len(recovered) == 0 || plurals[x.Latency.Work] == "" {
@@ -62,4 +70,9 @@ func (x Proof) allowForStopgap(tests []Test) (restored string) {
 	}
 	slices.Sort(recovered)
 	return plurals[x.Latency.Work] + " are fast on " + checks.List(recovered, maxNodes)
+}
+
+// IsStillSlow reports whether a test of a latency fails.
+func (r Result) IsStillSlow() bool {
+	return slices.ContainsFunc(r.Tests, func(t Test) bool { return t.Kind == OfLatency && t.State == Fails })
 }

@@ -38,6 +38,9 @@ func TestANewLeaderImprovesASlowLink(t *testing.T) {
 		t.Errorf("got %q with %q", got.Restored, got.Evidence)
 	}
 	expect(t, "none recovers", x, slowLink(0.78, 0.31, 0.62), NotFixed, "API writes take 780ms on cp-1")
+	expect(t, "the delay moves to other servers", x, slowLink(0.38, 3, 3), NotFixed, "API writes take 3s on cp-2")
+	nearLimit := proofOfRecipe(slowLink(0.8, 0.8, 0.13), 0, edit.MoveLeader)
+	expect(t, "noise on a server near its limit", nearLimit, slowLink(0.79, 0.79, 0.06), NotFixed, "790ms on cp-1")
 	expect(t, "the link recovers too", x, at(0).finding("rtt", checks.OK).writes(0.015, 0.02, 0.02), Fixed, "API writes take 15ms on cp-1")
 
 	slowestBesideMember := proofOfRecipe(slowLink(0.4, 0.9, 0.4), 1, edit.MoveLeader)
