@@ -40,6 +40,9 @@ func TestOnlyTheSecretIsReplaced(t *testing.T) {
 	for in, want := range map[string]string{
 		"postgres://k3s:PASSWORD@db:5432/k3s : dial tcp":     "postgres://k3s:redacted-password@db:5432/k3s : dial tcp",
 		"smtp://a@example.com:changeme@mail:25":              "smtp://a@example.com:redacted-password@mail:25",
+		"https://4f9a4f9a4f9a4f9a4f9a4f9a:x-oauth-basic@g/a": "https://redacted-token@g/a",
+		"https://4f9a4f9a4f9a4f9a4f9a4f9a:@g/a":              "https://redacted-token@g/a",
+		"https://Zx4k-9QmT_v2LbR7yHs1@g/a":                   "https://redacted-token@g/a",
 		"etcdctl --user root:changeme get":                   "etcdctl --user root:redacted-password get",
 		"--password changeme --port 1":                       "--password redacted-password --port 1",
 		"--password \\\n  changeme":                          "--password \\\n  redacted-password",

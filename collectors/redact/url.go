@@ -28,9 +28,7 @@ func inURL(s string, colon int) span {
 	case at < 0 || isDigest(rest[at+1:]):
 		return span{}
 	case n < 0 || n > at:
-		user := rest[:at] // a short one is a token only in HTTPS, with a capital and a digit
-		long := len(user) >= 20 || len(user) >= 16 && strings.HasSuffix(s[:colon], "https") && some(user, isUpper) && some(user, isDigit)
-		if long && all(user, isAlnum) && looksGenerated(user) && s[max(0, colon-len("pod+https")):colon] != "pod+https" {
+		if isTokenUser(s[:colon], rest[:at]) {
 			return span{from, from + at, Token}
 		}
 		// The user may be an e-mail address.
@@ -56,7 +54,21 @@ func inURL(s string, colon int) span {
 	if i := strings.IndexAny(host, "/?,"); i >= 0 {
 		host = host[:i]
 	}
-	return userPassword(s, from+n+1, from+at+strings.LastIndexByte(host, '@'))
+	to := from + at + strings.LastIndexByte(host, '@')
+	if isTokenUser(s[:colon], rest[:n]) { // as in https://TOKEN:x-oauth-basic@github.com
+		return span{from, to, Token}
+	}
+	return userPassword(s, from+n+1, to)
+}
+
+// isTokenUser reports whether the user in a URL is a token. The text before it ends with the URL's scheme.
+// A short one, or one with hyphens and underscores, is a token only in HTTPS, with a capital and a digit.
+func isTokenUser(before, user string) bool {
+	if strings.HasSuffix(before, "pod+https") || strings.HasSuffix(before, "pod+http") { // the user is a node
+		return false
+	}
+	isMixed := strings.HasSuffix(before, "https") && some(user, isUpper) && some(user, isDigit)
+	return (len(user) >= 20 && all(user, isAlnum) && looksGenerated(user)) || (len(user) >= 16 && isMixed && all(user, isBase64URL))
 }
 
 // inDSN finds the password in user:password@tcp(host) and user:password@host:port,

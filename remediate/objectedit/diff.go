@@ -91,6 +91,7 @@ func (c objectChange) diff(isOneLine bool) string {
 		return term.Clean("delete "+name+place) + "\n"
 	}
 	before, after := hideSecrets(bare(c.now), c.next)
+	hideUnchanged(before, after)
 	return txn.Diff(name, text(before), name+" (server-side dry run)", text(after))
 }
 

@@ -93,3 +93,22 @@ func TestAPlanShowsNewCABundlesInOneLine(t *testing.T) {
 		}
 	}
 }
+
+func TestThePreviewOfAPauseShowsNoOtherSettingOfTheOwner(t *testing.T) {
+	const (
+		application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop, labels: {%s}}, operation: {url: hunter}, " +
+			"spec: {source: {repoURL: 'https://hunter@git.example.com/shop'}, syncPolicy: {%s}}}"
+		release = "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: shop, labels: {%s}}, spec: {%s values: {pin: hunter}}}"
+		paused  = "ktriage.dev/paused: '1'"
+	)
+	for want, versions := range map[string][2]string{
+		"-      selfHeal: true": {fmt.Sprintf(application, "", "automated: {selfHeal: true}"), fmt.Sprintf(application, paused, "")},
+		"+  suspend: true":      {fmt.Sprintf(release, "", ""), fmt.Sprintf(release, paused, "suspend: true,")},
+	} {
+		before, after := parse(t, versions[0]), parse(t, versions[1])
+		got := new(Edit).diff([]objectChange{{&object{Before: before, After: after}, before, after}})
+		if !strings.Contains(got, want) || strings.Contains(got, "hunter") {
+			t.Errorf("got\n%swant %q and no secret", got, want)
+		}
+	}
+}

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/collectors/objects"
 )
 
 func meta(d document) *unstructured.Unstructured { return &unstructured.Unstructured{Object: d} }
@@ -169,4 +171,25 @@ func hideSecrets(before, after document) (document, document) {
 	hide(func(key string) bool { return secret || key == corev1.LastAppliedConfigAnnotation }, "metadata", "annotations")
 	hide(func(string) bool { return secret }, "data")
 	return before, after
+}
+
+// hideUnchanged removes from two versions of a custom resource the top-level fields, and those of its spec, that are the same.
+// They would be the context of a diff. An Application or HelmRelease has Helm values there, and tokens in repository URLs.
+func hideUnchanged(before, after document) {
+	kind, isBuiltIn := objects.ForResource(meta(before).GetKind())
+	if before == nil || after == nil || (isBuiltIn && kind.Group() == meta(before).GroupVersionKind().Group) {
+		return
+	}
+	removeEqual := func(old, now map[string]any) {
+		for key, value := range old {
+			if other, found := now[key]; found && equal(value, other) {
+				delete(old, key)
+				delete(now, key)
+			}
+		}
+	}
+	oldSpec, _ := before["spec"].(map[string]any)
+	newSpec, _ := after["spec"].(map[string]any)
+	removeEqual(oldSpec, newSpec)
+	removeEqual(before, after)
 }
