@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/ownerchain"
-	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
 //go:embed owner_paused.md
@@ -35,6 +34,22 @@ var correctSource = checks.Remedy{
 	Risk:  checks.Disruptive,
 }
 
+// correctionOf returns correctSource with the places that the pauses keep from being synced.
+func correctionOf(pauses []ownerchain.Pause) checks.Remedy {
+	var sources []string
+	for _, pause := range pauses {
+		if pause.Source != "" && !slices.Contains(sources, pause.Source) {
+			sources = append(sources, pause.Source)
+		}
+	}
+	step := correctSource
+	if len(sources) > 0 {
+		step.Title += "; the source is " + strings.Join(sources, ", or ")
+	}
+	step.Title += "; to see the edit, run ktriage fix undo --list where it was made"
+	return step
+}
+
 func ownerPaused(p *checks.Pass) {
 	all := collectors.Target{Component: collectors.Cluster}
 	found, gap := checks.One(p, ownerchain.OwnPauses)
@@ -50,7 +65,7 @@ func ownerPaused(p *checks.Pass) {
 	case len(found.Pauses) == 0:
 		p.OK(all, "no pause of ktriage fix is in force")
 	}
-	steps := []checks.Remedy{correctSource} // the findings can become one problem, which shows the steps of only one
+	steps := []checks.Remedy{correctionOf(found.Pauses)} // the findings can become one problem, which shows the steps of only one
 	for _, pause := range found.Pauses {
 		for _, lift := range pause.LiftingEdits() {
 			title := "lift the pause of " + pause.Object.String()
@@ -61,12 +76,9 @@ func ownerPaused(p *checks.Pass) {
 		}
 	}
 	for _, pause := range found.Pauses {
-		o, tool := pause.Object, ownership.Flux
-		if o.GroupKind() == ownership.Application {
-			tool = ownership.ArgoCD
-		}
+		o := pause.Object
 		target := collectors.Target{Component: collectors.Cluster, Name: path.Join("pause", strings.ToLower(o.Kind), o.Namespace, o.Name)}
-		v := p.Warn(target, "is still paused for an emergency edit of ktriage fix, so %s does not sync it", tool).
+		v := p.Warn(target, "is still paused for an emergency edit of ktriage fix, so %s does not sync it", ownerchain.ToolOf(o)).
 			SaidOf(condition.Ref{Kind: condition.RefKind(o.Kind), Namespace: o.Namespace, Name: o.Name}).OnlyRemedy(steps...)
 		if pause.IsSyncing {
 			v.Saw(ownerchain.OwnPauses, ownerchain.SyncingField, o.Name, "", "")

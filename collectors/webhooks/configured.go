@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/certificates"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
@@ -118,7 +119,7 @@ func Of(o objects.Object) []Hook {
 
 func (h Hook) with(conditions []admissionv1.MatchCondition) Hook {
 	for _, c := range conditions {
-		if c.Name == ControlPlaneExemption {
+		if c.Name == kube.ControlPlaneExemption {
 			h.ExemptsControlPlane = true
 		} else {
 			h.Conditions++
@@ -143,7 +144,7 @@ func certificateOf(o objects.Object) string {
 	return o.GetAnnotations()["cert-manager.io/inject-ca-from"]
 }
 
-// exempted are the writes that only the control plane makes, and that [ControlPlaneExemption] lets pass.
+// exempted are the writes that only the control plane makes, and that [kube.ControlPlaneExemption] lets pass.
 var exempted = []string{"leases", "nodes/status", "pods/status", "pods/binding"}
 
 // newHook fills in what the API server takes for what is not said; a live one
@@ -296,6 +297,3 @@ func (h Hook) OptIn() bool {
 	}
 	return false
 }
-
-// ControlPlaneExemption is the name of the match condition with which ktriage fix exempts the control plane from a webhook.
-const ControlPlaneExemption = "exempt-control-plane"

@@ -28,3 +28,6 @@ const PodSecurityLabel = "pod-security.kubernetes.io/enforce"
 
 // DefaultClassAnnotation is "true" on the default StorageClass.
 const DefaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
+
+// ControlPlaneExemption is the name of the match condition with which ktriage fix exempts the control plane from a webhook.
+const ControlPlaneExemption = "exempt-control-plane"

@@ -42,7 +42,7 @@ func (a api) apply(ctx context.Context, x *object, c edit.Change, doc any) (any,
 	case c.Op == edit.RollBack:
 		return a.restoreTemplate(ctx, x, edit.PodTemplate, doc.(document))
 	case c.Op == edit.ExemptControlPlane:
-		return exemption(c.Name).Apply(doc)
+		return edit.Exemption(c.Name).Apply(doc)
 	}
 	return c.Apply(doc)
 }

@@ -9,6 +9,7 @@ package ownerchain
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/edit"
@@ -139,33 +140,62 @@ func (c Chain) place() string {
 	return strings.Join(places, ", which comes from ")
 }
 
-// longestValue is the length up to which a note repeats a value. A longer one, such as a caBundle, is in the preview.
-const longestValue = 120
+// longestValue is the length up to which a note repeats a value.
+const longestValue = 500
 
 // describe lists the fields of an edit with their new values, after a colon.
 func (c Chain) describe(e *edit.Object) string {
 	object := ownership.Ref{Kind: cmp.Or(c.Kind, e.Resource), Namespace: e.Namespace, Name: e.Name}.String()
 	var clauses []string
 	for _, change := range e.Changes {
-		value := change.Value
-		if len(value) > longestValue || strings.Contains(value, "\n") {
-			value = "the value in the preview"
-		}
-		switch change.Op {
-		case edit.Delete:
+		if change.Op == edit.Delete {
 			return ": remove " + object
-		case edit.Set, edit.SetInFile:
-			clauses = append(clauses, "set "+change.Name+" to "+value)
-		case edit.Append:
-			clauses = append(clauses, "add "+value+" to "+change.Name)
-		case edit.Remove, edit.RemoveInFile:
-			clauses = append(clauses, "remove "+change.Name)
-		case edit.RestoreTemplate, edit.RollBack:
-			clauses = append(clauses, "restore the previous "+cmp.Or(change.Name, edit.PodTemplate))
+		}
+		if clause := describeChange(change); clause != "" {
+			clauses = append(clauses, clause)
 		}
 	}
 	if len(clauses) == 0 {
 		return ""
 	}
 	return ": " + strings.Join(clauses, ", and ") + " in " + object
+}
+
+// describeChange returns an imperative, or "" for a change that has no counterpart in a source, such as a restart.
+func describeChange(change edit.Change) string {
+	switch change.Op {
+	case edit.ExemptControlPlane:
+		return describeChange(edit.Exemption(change.Name))
+	case edit.Set, edit.SetInFile:
+		return "set " + change.Name + " to " + describeValue(change.Value)
+	case edit.Append:
+		return "add " + describeValue(change.Value) + " to " + change.Name
+	case edit.Remove, edit.RemoveInFile:
+		return "remove " + change.Name
+	case edit.RestoreTemplate, edit.RollBack:
+		return "restore the previous " + cmp.Or(change.Name, edit.PodTemplate)
+	case edit.AddPlugin:
+		return "add the plugin " + describeValue(change.Name) + " to the Corefile"
+	case edit.RemovePlugin:
+		return "remove the plugin " + change.Name + " from the Corefile"
+	case edit.RenamePlugin:
+		return "rename the Corefile's plugin " + change.Name + " to " + change.Value
+	case edit.SetPlugin:
+		return "set the arguments of the Corefile's plugin " + change.Name + " to " + strconv.Quote(change.Value)
+	case edit.SetRootZone:
+		return "set the Corefile's root zone to " + change.Name
+	case edit.CopyFrom:
+		return "copy the settings of StorageClass " + change.Name
+	}
+	return ""
+}
+
+func describeValue(value string) string {
+	switch {
+	case len(value) > longestValue:
+		return "the value that ktriage fix shows with --dry-run"
+	case strings.Contains(value, "\n"):
+		return strconv.Quote(value)
+	}
+	return value
 }

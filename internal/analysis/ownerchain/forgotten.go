@@ -19,6 +19,14 @@ import (
 // PausableKinds are the owners that ktriage can pause.
 var PausableKinds = []schema.GroupKind{ownership.Application, ownership.HelmRelease, ownership.Kustomization}
 
+// ToolOf returns the tool that a pause of an object stops.
+func ToolOf(paused ownership.Ref) ownership.Tool {
+	if paused.GroupKind() == ownership.Application {
+		return ownership.ArgoCD
+	}
+	return ownership.Flux
+}
+
 // ResourceOf returns the resource of one of the [PausableKinds].
 func ResourceOf(kind schema.GroupKind) string { return strings.ToLower(kind.Kind) + "s" }
 
@@ -111,7 +119,7 @@ func FindPauses(read Reader, request string) (found Found) {
 		for _, o := range labelled {
 			if p, _ := pauseInForce(ownership.RefTo(kind, o.GetNamespace(), o.GetName()), o); len(p.Lift) > 0 {
 				o.SetKind(kind.Kind) // the items of a built-in list have none
-				p.IsSyncing = isSyncing(o)
+				p.IsSyncing, p.Source = isSyncing(o), sourceOfPaused(read, p.Object, o)
 				found.Pauses, owners[p.Object] = append(found.Pauses, p), ownership.Of(o).Object
 			}
 		}

@@ -45,6 +45,8 @@ type Pause struct {
 	SkipsToo bool `json:"skipsToo,omitempty"`
 	// IsSyncing says that a sync has begun in spite of a pause that is in force. Only [FindPauses] sets it.
 	IsSyncing bool `json:"isSyncing,omitempty"`
+	// Source is where the paused objects come from. Only [FindPauses] sets it.
+	Source string `json:"source,omitempty"`
 	// Lift ends the rest of the pause, and removes ktriage's marks.
 	Lift []edit.Change `json:"lift"`
 }

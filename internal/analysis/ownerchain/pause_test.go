@@ -285,3 +285,19 @@ func TestAnEditOfSeveralObjectsPausesTheirOwner(t *testing.T) {
 		}
 	}
 }
+
+func TestAForgottenPauseNamesItsSource(t *testing.T) {
+	const (
+		label = "ktriage.dev/paused: '1'"
+		want  = "path ./prod of https://git.example.com/fleet.git at main@sha1:01234567"
+	)
+	suspended := flux(ofKustomization, "suspend: true", "").withMetadata(kustomizations, "labels: {"+label+"}")
+	suspended["/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations"] = suspended[kustomizations]
+	skipped := flux(strings.Replace(ofKustomization, "labels: {", "labels: {"+label+", "+skipLabel+": disabled, ", 1), "", "")
+	skipped["/apis/apps/v1/deployments"] = skipped[deployments]
+	for name, c := range map[string]cluster{"a suspended Kustomization": suspended, "a skipped object": skipped} {
+		if found := FindPauses(c.reader(t), PausesURL+"?groups=kustomize.toolkit.fluxcd.io"); len(found.Pauses) != 1 || found.Pauses[0].Source != want {
+			t.Errorf("%s: got %+v, want the source %q", name, found, want)
+		}
+	}
+}

@@ -48,10 +48,25 @@ func Trace(read Reader, e *edit.Object) Chain {
 	if live, err := read.object(t.ref); err == nil {
 		t.live, owner = live, t.ownerOf(live)
 	}
+	return t.climb(owner)
+}
+
+// sourceOfPaused says where the objects come from that a pause protects.
+func sourceOfPaused(read Reader, ref ownership.Ref, paused *object) string {
+	owner := ownership.Of(paused)
+	if slices.Contains(PausableKinds, ref.GroupKind()) {
+		owner = ownership.Owner{Tool: ToolOf(ref), Object: ref, Source: "the source of " + ref.String()}
+	}
+	t := tracer{read: read, edit: &edit.Object{}, ref: ref, live: paused}
+	return t.climb(owner).place()
+}
+
+// climb follows the nearest owner to the top.
+func (t *tracer) climb(owner ownership.Owner) Chain {
 	for owner.Tool != "" && len(t.chain.Links) < mostLinks {
 		link, fate, next := t.follow(owner)
 		if len(t.chain.Links) == 0 {
-			t.chain.Kind, t.chain.Fate = kind.Name, fate
+			t.chain.Kind, t.chain.Fate = t.ref.Kind, fate
 			if next != nil {
 				t.chain.Backend = t.backendUnder(next)
 			}

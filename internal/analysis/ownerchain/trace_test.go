@@ -260,3 +260,20 @@ func TestCredentialsAreRemovedFromAnAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNoteHasEveryChangeOfAnEdit(t *testing.T) {
+	for change, want := range map[edit.Change]string{
+		{Op: edit.ExemptControlPlane, Name: "audit"}:                  `'tokenreviews']))"} to webhooks[name=audit].matchConditions`,
+		{Op: edit.AddPlugin, Name: "cache 30 {\n}"}:                   `add the plugin "cache 30 {\n}" to the Corefile`,
+		{Op: edit.RemovePlugin, Name: "loop"}:                         "remove the plugin loop from the Corefile",
+		{Op: edit.RenamePlugin, Name: "proxy", Value: "forward"}:      "rename the Corefile's plugin proxy to forward",
+		{Op: edit.SetPlugin, Name: "forward", Value: ". 10.0.0.2"}:    `plugin forward to ". 10.0.0.2"`,
+		{Op: edit.SetRootZone, Name: ".:53"}:                          "root zone to .:53",
+		{Op: edit.Set, Name: "a", Value: strings.Repeat("x", 10_000)}: "set a to the value that ktriage fix shows with --dry-run",
+	} {
+		e := editOf(change, setCPU)
+		if got := Trace(flux(ofKustomization, "", "").reader(t), e).Note(e); !strings.Contains(got, want+", and set "+cpuPath) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,10 +1,9 @@
-package objectedit
+package edit
 
 import (
 	"fmt"
 
-	"github.com/ktriage/ktriage/collectors/webhooks"
-	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // notOfControlPlane is a CEL expression that is false for the requests without which the control plane stops.
@@ -16,11 +15,11 @@ const notOfControlPlane = `request.resource.group != 'coordination.k8s.io' && !(
 	`((has(request.subResource) && request.subResource != '') || ` +
 	`request.resource.resource in ['nodes', 'events', 'subjectaccessreviews', 'tokenreviews']))`
 
-// exemption returns the change that [edit.ExemptControlPlane] stands for.
-func exemption(webhook string) edit.Change {
-	return edit.Change{
-		Op:    edit.Append,
+// Exemption returns the change that [ExemptControlPlane] stands for.
+func Exemption(webhook string) Change {
+	return Change{
+		Op:    Append,
 		Name:  "webhooks[name=" + webhook + "].matchConditions",
-		Value: fmt.Sprintf("{name: %s, expression: %q}", webhooks.ControlPlaneExemption, notOfControlPlane),
+		Value: fmt.Sprintf("{name: %s, expression: %q}", kube.ControlPlaneExemption, notOfControlPlane),
 	}
 }
