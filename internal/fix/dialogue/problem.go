@@ -62,6 +62,11 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		if p, isSettled, err := l.findInView(ctx, id, glance, hasStatePlan); isSettled || err != nil {
 			return p, err
 		}
+		if l.View.Source.Etcd.ViaExec && wasCutShort(l.latest, glance) {
+			if p, found := l.findWithoutExec(ctx, id); found {
+				return p, nil
+			}
+		}
 	}
 	p, _, err := l.findInView(ctx, id, l.View, func(*report.Report, report.Problem) bool { return true })
 	if err == nil && p.ID == "" {
@@ -69,6 +74,31 @@ func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, err
+}
+
+// findWithoutExec looks for a plan while the API server is slow. Each run of etcdctl then takes so long that etcd's
+// metrics are never read, so exec is kept for the plan alone. If requests are slow but the plan is missing, it
+// samples once more with the longest window, because etcd measures the RTT to its peers only every 30 seconds.
+func (l *Loop) findWithoutExec(ctx context.Context, id string) (report.Problem, bool) {
+	view := l.View
+	view.Source.Etcd.ViaExec = false
+	longest := view
+	longest.Source.Window, longest.Source.WindowSet = run.MaxWindow, true
+	longest.Source.Timeout += run.MaxWindow
+	for _, attempt := range []run.DoctorOptions{view, longest} {
+		rep, err := l.see(ctx, attempt)
+		if err != nil {
+			break
+		}
+		if p, found := findNamed(rep, id); found && isNamed(p, id) {
+			l.allowed, l.View, l.latest = l.View.Route(), view, rep
+			return p, true
+		}
+		if !slices.ContainsFunc(rep.Problems, func(p report.Problem) bool { return p.Budget != nil }) {
+			break
+		}
+	}
+	return report.Problem{}, false
 }
 
 // glanceLimit keeps an API server that is slow from delaying the diagnosis that follows, which has a window.

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -53,6 +55,23 @@ func TestAPersonGetsThePlanOfTheWiderDiagnosis(t *testing.T) {
 	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
 	s.expect(proof.Fixed, false, "The plan has changed")(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, better)
+}
+
+func TestAPlanThatNeedsExecIsFoundOnASlowServer(t *testing.T) {
+	const move = "etcd-move-leader --to cp-1 --etcd-via exec"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(move)}, cure: move})
+	s := c.session(t, false)
+	s.View.Source.Timeout, s.View.Source.Etcd.ViaExec = time.Minute, true
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		rep, err := c.diagnose(ctx, view)
+		rep.DurationSeconds = 20
+		if seesLink := !view.Source.Etcd.ViaExec && view.Source.Window == run.MaxWindow; !seesLink && len(c.applied) == 0 {
+			rep.Problems = []report.Problem{{ID: "bb", Status: checks.Warning, Budget: &budget.Budget{}}}
+		}
+		return rep, err
+	}
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
+	c.wantApplied(t, move)
 }
 
 func TestAFirstLookAtASlowClusterIsCutShortAndNotUsed(t *testing.T) {
