@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
@@ -27,7 +29,7 @@ import (
 
 const backgroundDir = "testdata/background/"
 
-// TestPropertiesOfBackgroundTrouble adds the objects of an everyday trouble to the capture of an incident of the control plane.
+// TestPropertiesOfBackgroundTrouble adds the objects of an everyday trouble to the capture of an incident.
 // The capture's healthy record, if it has one, does not know the trouble.
 func TestPropertiesOfBackgroundTrouble(t *testing.T) {
 	t.Parallel()
@@ -40,6 +42,7 @@ func TestPropertiesOfBackgroundTrouble(t *testing.T) {
 	for _, name := range namesBelow(t, backgroundDir, ".yaml") {
 		troubles = append(troubles, property{name, addingTrouble(t, name), sameFirstAndPlan})
 	}
+	troubles = append(troubles, property{"repaired-fault", addingRepairedFault, sameFirstAndPlan})
 	testProperties(t, troubles, all, 6, requireInputs(t))
 }
 
@@ -70,15 +73,19 @@ func TestBackgroundTroubleIsSeen(t *testing.T) {
 
 func addingTrouble(t *testing.T, name string) func(*rand.Rand, incident, baseline) (incident, precondition) {
 	return func(r *rand.Rand, in incident, was baseline) (incident, precondition) {
-		if !was().first().isIncident() {
-			return in, "its first problem is an incident of the control plane"
+		ages := []time.Duration{2 * time.Minute, 40 * time.Minute, threeDays}
+		switch first := was().first(); {
+		case first.isIncident():
+		case first.Check == "", impact.Level(first.Impact) == impact.Risk, first.FirstSeen.IsZero(), was().StartedAt.Sub(first.FirstSeen) > time.Hour:
+			return in, "its first problem is an incident of the control plane, or a failure that began in the last hour"
+		default: // only its age tells it from the trouble
+			ages = []time.Duration{threeDays}
 		}
 		members := membersOf(in.captures[0])
 		node := firstNode(members)
 		if node == "" {
 			return in, "the API server lists a node"
 		}
-		ages := []time.Duration{2 * time.Minute, 40 * time.Minute, threeDays}
 		objects := troubleOf(t, name, was().StartedAt, ages[r.IntN(len(ages))], node)
 		if why := whyIncomplete(members, objects); why != "" {
 			return in, why
@@ -89,6 +96,47 @@ func addingTrouble(t *testing.T, name string) func(*rand.Rand, incident, baselin
 		}
 		return in, ""
 	}
+}
+
+// addingRepairedFault gives a scheduler that works three crashes, of which the last was two minutes before the incident.
+func addingRepairedFault(_ *rand.Rand, in incident, was baseline) (incident, precondition) {
+	first := was().first()
+	if !first.isIncident() || first.FirstSeen.IsZero() {
+		return in, "its first problem is an incident of the control plane, with a known start"
+	}
+	members := membersOf(in.captures[0])
+	urls := listURLs(members)
+	in.rewritten = slices.Clone(members)
+	for i, m := range members {
+		var list corev1.PodList
+		if u := urls[m.name]; u == nil || !strings.HasSuffix(u.Path, "/pods") || json.Unmarshal([]byte(m.text), &list) != nil {
+			continue
+		}
+		if addCrashes(list.Items, first.FirstSeen.Add(-2*time.Minute)) {
+			text, _ := json.Marshal(list)
+			in.rewritten[i].text = string(text)
+		}
+	}
+	if slices.Equal(members, in.rewritten) {
+		return in, "it lists a scheduler that has never restarted"
+	}
+	return in, ""
+}
+
+func addCrashes(pods []corev1.Pod, repaired time.Time) (isChanged bool) {
+	for _, pod := range pods {
+		for i, c := range pod.Status.ContainerStatuses {
+			if c.Name != "kube-scheduler" || !c.Ready || c.RestartCount > 0 || c.State.Running == nil || c.State.Running.StartedAt.After(repaired) {
+				continue
+			}
+			c.RestartCount, c.State.Running.StartedAt = 3, metav1.NewTime(repaired)
+			c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+				ExitCode: 1, Reason: "Error", StartedAt: metav1.NewTime(repaired.Add(-21 * time.Second)), FinishedAt: metav1.NewTime(repaired.Add(-20 * time.Second)),
+			}
+			pod.Status.ContainerStatuses[i], isChanged = c, true
+		}
+	}
+	return isChanged
 }
 
 // whyIncomplete says what else a real cluster would show of a trouble, and the capture cannot.
