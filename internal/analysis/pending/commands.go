@@ -18,6 +18,9 @@ import (
 func (g *grouper) change(s subject, c fit.Change) Change {
 	var parts []Change
 	summary := c.Summary
+	if slices.ContainsFunc(c.Edits, func(e fit.Edit) bool { return e.Moves }) { // the model names only the pods that move
+		summary += "; this frees pod " + s.ns + "/" + s.name
+	}
 	switch {
 	case c.Left > 0 && c.Edits[len(c.Edits)-1].Kind == fit.AddNode: // the model sizes that node for one pod
 		summary += "; you also need room for " + checks.Count(c.Left, "more Pending pod")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -35,6 +36,9 @@ func (w writer) causeOfOther(p report.Problem) string {
 	}
 	if p.Condition == condition.FatalError { // only the quotation has the cause
 		text = Line{Text: text, Details: texts(p.EntryRows())}.Prose()
+	}
+	if p.Confidence == diagnose.SymptomOnly && p.Condition != condition.FatalError {
+		text += " Its cause was not found."
 	}
 	effects := experiences(w.r, p)
 	if len(effects) > 0 && p.Status == checks.Critical && !slices.Contains(experiences(w.r, w.r.Problems[0]), effects[0]) {
