@@ -170,12 +170,17 @@ func isSlowRequests(f checks.Finding) bool {
 }
 
 // slowest returns the budget of the slowest requests that a finding complains of. Writes go before reads that are not far slower.
+// Likewise, requests that have become slow go before those that are usually slow, such as a server's deletions of whole collections.
 func slowest(findings []checks.Finding, budgets []budget.Budget) (worst budget.Budget, found bool) {
 	weight := func(b budget.Budget) float64 {
+		seconds := b.Seconds
 		if b.Work == budget.Read {
-			return b.Seconds / 2
+			seconds /= 2
 		}
-		return b.Seconds
+		if b.Seconds < farSlower*b.UsualSeconds {
+			seconds /= 2
+		}
+		return seconds
 	}
 	for _, b := range budgets {
 		if !isOfRequests(b) || b.Seconds < slowMean || weight(b) <= weight(worst) {

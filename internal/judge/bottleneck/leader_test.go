@@ -62,3 +62,17 @@ func TestADistantFollowerIsNoSuccessor(t *testing.T) {
 		t.Errorf("got %q, want c", got)
 	}
 }
+
+func TestRequestsThatHaveBecomeSlowGoBeforeThoseThatUsuallyAre(t *testing.T) {
+	var findings []checks.Finding
+	writes := func(server string, seconds, usual float64) budget.Budget {
+		f := checks.Finding{Target: collectors.Target{Component: collectors.APIServer, Name: server}}
+		f.Status, f.Observation.Kind = checks.Warning, c.APISlow
+		findings = append(findings, f)
+		return budget.Budget{Work: budget.Write, Target: f.Target, Seconds: seconds, UsualSeconds: usual}
+	}
+	budgets := []budget.Budget{writes("cp-3", 0.87, 0.51), writes("cp-1", 0.61, 0.02)}
+	if got, _ := slowest(findings, budgets); got.Target.Name != "cp-1" {
+		t.Errorf("got %s, want cp-1", got.Target)
+	}
+}
