@@ -16,16 +16,25 @@ import (
 func OfRepair(rep *report.Report, p report.Problem, repair report.Repair) Proof {
 	x := Of(rep, p)
 	x.IsStopgap = isStopgap(repair)
-	if !x.IsStopgap || x.Latency == nil {
+	if !x.IsStopgap || p.Budget == nil {
 		return x
 	}
+	x.Latency, x.NeedsWindow = new(baselineOf(*p.Budget)), true
 	for _, b := range rep.Budgets {
 		if b.Work == x.Latency.Work && !b.Target.Is(x.Latency.Target) {
-			b.Parts = nil
-			x.OtherLatencies = append(x.OtherLatencies, b)
+			x.OtherLatencies = append(x.OtherLatencies, baselineOf(b))
 		}
 	}
 	return x
+}
+
+// baselineOf returns what a proof keeps of a budget. A usual latency that is not fast is that of a fault which has lasted for long.
+func baselineOf(b budget.Budget) budget.Budget {
+	b.Parts = nil
+	if b.UsualSeconds > fast {
+		b.UsualSeconds = 0
+	}
+	return b
 }
 
 func isStopgap(repair report.Repair) bool {

@@ -46,6 +46,10 @@ func TestANewLeaderImprovesASlowLink(t *testing.T) {
 	slowestBesideMember := proofOfRecipe(slowLink(0.4, 0.9, 0.4), 1, edit.MoveLeader)
 	expect(t, "the slowest server stays slow", slowestBesideMember, slowLink(0.015, 0.9, 0.02), Improved, "900ms on cp-2")
 
+	lasting := slowLink(0.78, 0.31, 0.62)
+	lasting.Budgets[0].UsualSeconds = 0.7
+	expect(t, "the fault has become usual", proofOfRecipe(lasting, 0, edit.MoveLeader), slowLink(0.015, 0.32, 0.02), Improved, "320ms on cp-2")
+
 	ofRealRepair := proofOfRecipe(slowLink(0.78, 0.31, 0.62), 0, edit.Defragment)
 	expect(t, "a repair that should end the cause", ofRealRepair, slowLink(0.015, 0.02, 0.02), NotFixed, "slow link")
 }
