@@ -46,7 +46,7 @@ func correctionOf(pauses []ownerchain.Pause) checks.Remedy {
 	if len(sources) > 0 {
 		step.Title += "; the source is " + strings.Join(sources, ", or ")
 	}
-	step.Title += "; to see the edit, run ktriage fix undo --list where it was made"
+	step.Title += "; ktriage fix undo --list names the edited objects, on the machine that edited them"
 	return step
 }
 

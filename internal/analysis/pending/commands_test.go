@@ -244,3 +244,11 @@ func TestAPodThatFitsByNowIsReplacedOnlyIfItComesBack(t *testing.T) {
 		}
 	}
 }
+
+func TestAMoveNamesThePodThatItFrees(t *testing.T) {
+	agent := subject{ns: "logging", name: "agent-1", owner: pods.Owner{Kind: "DaemonSet", Name: "agent"}}
+	got := changeOf(agent, fit.Edit{Kind: fit.EvictPods, Moves: true, Pods: []fit.Ref{{Namespace: "shop", Name: "web-1"}}})
+	if want := "do it; this frees pod logging/agent-1"; got.Summary != want {
+		t.Errorf("got %q, want %q", got.Summary, want)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -20,6 +21,7 @@ func TestAFurtherProblemHasItsCauseAndTheWayToItsSteps(t *testing.T) {
 	}{
 		"a plan":   {report.Problem{Chosen: steps, FixCommand: command}, sentence + " This command shows its plan, and asks before it applies it:", command},
 		"steps":    {report.Problem{Chosen: steps}, sentence + " Add --full for its steps.", ""},
+		"no cause": {report.Problem{Confidence: diagnose.SymptomOnly}, sentence + " Its cause was not found.", ""},
 		"no steps": {report.Problem{}, sentence, ""},
 	} {
 		tt.problem.Status, tt.problem.Summary = checks.Warning, cause
