@@ -96,8 +96,8 @@ func TestAPlanShowsNewCABundlesInOneLine(t *testing.T) {
 
 func TestThePreviewOfAPauseShowsNoOtherSettingOfTheOwner(t *testing.T) {
 	const (
-		application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop, labels: {%s}}, operation: {url: hunter}, " +
-			"spec: {source: {repoURL: 'https://hunter@git.example.com/shop'}, syncPolicy: {%s}}}"
+		application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop, annotations: {original: hunter}, labels: {%s}}, " +
+			"operation: {url: hunter}, spec: {source: {repoURL: 'https://hunter@git.example.com/shop'}, syncPolicy: {%s}}}"
 		release = "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: shop, labels: {%s}}, spec: {%s values: {pin: hunter}}}"
 		paused  = "ktriage.dev/paused: '1'"
 	)
@@ -107,7 +107,7 @@ func TestThePreviewOfAPauseShowsNoOtherSettingOfTheOwner(t *testing.T) {
 	} {
 		before, after := parse(t, versions[0]), parse(t, versions[1])
 		got := new(Edit).diff([]objectChange{{&object{Before: before, After: after}, before, after}})
-		if !strings.Contains(got, want) || strings.Contains(got, "hunter") {
+		if !strings.Contains(got, want) || strings.Contains(got, "hunter") || strings.Contains(got, "spec: {}") {
 			t.Errorf("got\n%swant %q and no secret", got, want)
 		}
 	}

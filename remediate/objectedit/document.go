@@ -148,12 +148,7 @@ func text(d document) []byte {
 func hideSecrets(before, after document) (document, document) {
 	before, after = clone(before), clone(after)
 	hide := func(only func(key string) bool, path ...string) {
-		values := func(d document) map[string]any {
-			v, _, _ := unstructured.NestedFieldNoCopy(d, path...)
-			m, _ := v.(map[string]any)
-			return m
-		}
-		old, now := values(before), values(after)
+		old, now := mapAt(before, path...), mapAt(after, path...)
 		for key, v := range now {
 			if was, ok := old[key]; only(key) && ok && !equal(was, v) {
 				now[key] = "(hidden, changed)"
@@ -173,23 +168,31 @@ func hideSecrets(before, after document) (document, document) {
 	return before, after
 }
 
-// hideUnchanged removes from two versions of a custom resource the top-level fields, and those of its spec, that are the same.
-// They would be the context of a diff. An Application or HelmRelease has Helm values there, and tokens in repository URLs.
+// hideUnchanged removes from two versions of a custom resource the annotations, top-level fields and fields of its spec that are
+// the same. They would be the context of a diff. An Application or HelmRelease has Helm values there, and tokens in repository URLs.
 func hideUnchanged(before, after document) {
 	kind, isBuiltIn := objects.ForResource(meta(before).GetKind())
 	if before == nil || after == nil || (isBuiltIn && kind.Group() == meta(before).GroupVersionKind().Group) {
 		return
 	}
-	removeEqual := func(old, now map[string]any) {
+	for _, path := range [][]string{{"metadata", "annotations"}, {"spec"}, nil} {
+		old, now := mapAt(before, path...), mapAt(after, path...)
+		size := len(old)
 		for key, value := range old {
 			if other, found := now[key]; found && equal(value, other) {
 				delete(old, key)
 				delete(now, key)
 			}
 		}
+		if len(old) < size && path != nil {
+			old["(others)"], now["(others)"] = "(unchanged)", "(unchanged)"
+		}
 	}
-	oldSpec, _ := before["spec"].(map[string]any)
-	newSpec, _ := after["spec"].(map[string]any)
-	removeEqual(oldSpec, newSpec)
-	removeEqual(before, after)
+}
+
+// mapAt returns the map at a path of a document, or nil.
+func mapAt(d document, path ...string) map[string]any {
+	v, _, _ := unstructured.NestedFieldNoCopy(d, path...)
+	m, _ := v.(map[string]any)
+	return m
 }
