@@ -50,14 +50,10 @@ func (x Proof) testLatency(seen Observation) []Test {
 	if x.Latency == nil {
 		return nil
 	}
-	tests := []Test{x.testBudget(*x.Latency, limitOf(*x.Latency), seen.Report)}
-	for _, other := range x.OtherLatencies {
-		// The diagnosis has not called this server slow, and it may get no such request in a short window.
-		if t := x.testBudget(other, max(limitOf(other), fast), seen.Report); t.State != Unseen {
-			tests = append(tests, t)
-		}
+	if x.IsStopgap {
+		return x.testAllServers(seen.Report)
 	}
-	return tests
+	return []Test{x.testBudget(*x.Latency, limitOf(*x.Latency), seen.Report)}
 }
 
 func (x Proof) testBudget(was budget.Budget, limit float64, rep *report.Report) Test {

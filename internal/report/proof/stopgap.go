@@ -48,6 +48,24 @@ func isStopgap(repair report.Repair) bool {
 	return len(repair.Planned()) > 0
 }
 
+// testAllServers tests the latency of each API server. One that was slow must also have become twice as fast.
+func (x Proof) testAllServers(rep *report.Report) []Test {
+	limit := func(was budget.Budget) float64 { return min(limitOf(was), was.Seconds/2) }
+	tests := []Test{x.testBudget(*x.Latency, limit(*x.Latency), rep)}
+	for _, other := range x.OtherLatencies {
+		t := x.testBudget(other, max(limit(other), fast), rep)
+		switch {
+		case t.State != Unseen:
+		case other.Seconds > fast: // it may get no such request in a short window, and may still be slow
+			t.State = Unknown
+		default:
+			continue
+		}
+		tests = append(tests, t)
+	}
+	return tests
+}
+
 var plurals = map[budget.Work]string{budget.Write: "API writes", budget.Read: "API reads"}
 
 // hasHelped reports whether a slow API server has become twice as fast, and all servers together at least a quarter faster.
@@ -68,7 +86,7 @@ func (x Proof) allowForStopgap(tests []Test) (restored string) {
 	var recovered []string
 	for i, t := range tests {
 		switch {
-		case t.State == Fails && t.Kind != OfFunction && t.Kind != OfVictims:
+		case t.State == Fails && t.Kind != OfFunction && t.Kind != OfVictims, t.State == Unknown && t.Kind == OfLatency:
 			tests[i].State = Better
 		case t.State == Passes && t.latency.hasHalved():
 			recovered = append(recovered, t.latency.server)

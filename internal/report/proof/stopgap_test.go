@@ -50,6 +50,11 @@ func TestANewLeaderImprovesASlowLink(t *testing.T) {
 	lasting.Budgets[0].UsualSeconds = 0.7
 	expect(t, "the fault has become usual", proofOfRecipe(lasting, 0, edit.MoveLeader), slowLink(0.015, 0.32, 0.02), Improved, "320ms on cp-2")
 
+	expect(t, "a slow server is not measured", x, at(0).finding("rtt", checks.OK).writes(0.015, 0.02), Improved, "cp-3 could not be measured")
+	mild := slowLink(0.3)
+	mild.Budgets[0].UsualSeconds = 0.11
+	expect(t, "nothing has changed", proofOfRecipe(mild, 0, edit.MoveLeader), at(0).finding("rtt", checks.OK).writes(0.3), NotFixed, "300ms")
+
 	ofRealRepair := proofOfRecipe(slowLink(0.78, 0.31, 0.62), 0, edit.Defragment)
 	expect(t, "a repair that should end the cause", ofRealRepair, slowLink(0.015, 0.02, 0.02), NotFixed, "slow link")
 }
