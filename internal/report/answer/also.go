@@ -36,8 +36,7 @@ func (w writer) causeOfOther(p report.Problem) string {
 	}
 	if p.Condition == condition.FatalError { // only the quotation has the cause
 		text = Line{Text: text, Details: texts(p.EntryRows())}.Prose()
-	}
-	if p.Confidence == diagnose.SymptomOnly && p.Condition != condition.FatalError {
+	} else if p.Confidence == diagnose.SymptomOnly {
 		text += " Its cause was not found."
 	}
 	effects := experiences(w.r, p)

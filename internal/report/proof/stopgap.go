@@ -66,8 +66,6 @@ func (x Proof) testAllServers(rep *report.Report) []Test {
 	return tests
 }
 
-var plurals = map[budget.Work]string{budget.Write: "API writes", budget.Read: "API reads"}
-
 // hasHelped reports whether a slow API server has become twice as fast, and all servers together at least a quarter faster.
 // Noise does not do both, and neither does a leader that only moves the delay to other servers.
 func hasHelped(tests []Test) bool {
@@ -92,11 +90,11 @@ func (x Proof) allowForStopgap(tests []Test) (restored string) {
 			recovered = append(recovered, t.latency.server)
 		}
 	}
-	if len(recovered) == 0 || plurals[x.Latency.Work] == "" {
+	if len(recovered) == 0 || x.Latency.Work.Verb() == "" {
 		return ""
 	}
 	slices.Sort(recovered)
-	return plurals[x.Latency.Work] + " are fast on " + checks.List(recovered, maxNodes)
+	return "API " + string(x.Latency.Work) + "s are fast on " + checks.List(recovered, maxNodes)
 }
 
 // IsStillSlow reports whether a test of a latency fails.
