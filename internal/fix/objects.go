@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -55,11 +57,11 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 		performed, err = c.PlanRetry(ctx)
 	case *edit.HelmHistory:
 		own := *a
-		own.Namespace = x.preparePruning(a.Namespace, namespace)
+		own.Namespace = x.preparePruning(c, a.Namespace, namespace)
 		performed, err = c.PlanHelmPruning(ctx, &own)
 	case *edit.Pruning:
 		own := *a
-		own.Namespace = x.preparePruning(a.Namespace, namespace)
+		own.Namespace = x.preparePruning(c, a.Namespace, namespace)
 		performed, err = c.PlanPruning(ctx, &own)
 	default:
 		err = fmt.Errorf("this version of ktriage cannot run %s as a step", command.Args(action.Args()))
@@ -96,8 +98,14 @@ func (x *Fixer) objectDetail() objectedit.Detail {
 	return objectedit.WholeIfFew
 }
 
-// preparePruning sets the time limit of a deletion of many objects, and returns its namespace.
-func (x *Fixer) preparePruning(selected, current string) string {
+// preparePruning sets the time limit and the archive of a deletion of many objects, and returns its namespace.
+func (x *Fixer) preparePruning(c *objectedit.Cluster, selected, current string) string {
+	c.Connection = x.Connection
+	c.Archive = txn.Archive{Dir: filepath.Join(filepath.Dir(string(c.Journal)), "deleted")}
+	node, _ := machine.Describe(machine.Config{Root: x.Source.HostRoot})
+	if dir := node.EtcdDataDir().Hint(); dir != "" {
+		c.Archive.EtcdDataDir = filepath.Join(x.Source.HostRoot, dir)
+	}
 	x.Timeout = cmp.Or(x.Timeout, pruningTime)
 	if selected == edit.CurrentNamespace {
 		return cmp.Or(current, metav1.NamespaceDefault)

@@ -13,15 +13,19 @@ import (
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
-// A bulkDeletion deletes objects one by one, and counts them.
+// A bulkDeletion deletes the objects that are in a backup one by one, and counts them.
 type bulkDeletion struct {
 	*Cluster
+	backup           *backup
 	noun             string
 	deleted, changed int
 }
 
 // delete skips an object that is gone, or that no longer meets the preconditions.
 func (d *bulkDeletion) delete(ctx context.Context, collection string, o metav1.ObjectMeta, options metav1.DeleteOptions) error {
+	if !d.backup.saved[o.UID] {
+		return nil
+	}
 	_, err := d.send(ctx, http.MethodDelete, path.Join(collection, o.Name), options)
 	switch code := writer.StatusCode(err); {
 	case err == nil:
@@ -29,7 +33,8 @@ func (d *bulkDeletion) delete(ctx context.Context, collection string, o metav1.O
 	case code == http.StatusConflict:
 		d.changed++
 	case code != http.StatusNotFound:
-		return txn.Failed(fmt.Errorf("delete %s, after %s: %w", path.Join(o.Namespace, o.Name), checks.Count(d.deleted, "other "+d.noun), err))
+		return txn.Failed(fmt.Errorf("delete %s, after %s: %w\n%s",
+			path.Join(o.Namespace, o.Name), checks.Count(d.deleted, "other "+d.noun), err, d.wayBack(d.backup)))
 	}
 	return nil
 }

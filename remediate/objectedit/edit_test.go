@@ -79,6 +79,7 @@ func newServer(t *testing.T) *server {
 	if s.cluster, err = Connect(t.Context(), &rest.Config{Host: listener.URL}, live.Config{}, s.runner.Journal, out.Note); err != nil {
 		t.Fatal(err)
 	}
+	s.cluster.Archive.Dir = filepath.Join(t.TempDir(), "deleted")
 	return s
 }
 
@@ -126,7 +127,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodDelete && !dry:
 		delete(s.objects, at)
 	case slices.Contains([]string{"pods", "nodes", "priorityclasses", "daemonsets", "replicasets", "controllerrevisions", "clusterrolebindings", "storageclasses"}, path.Base(at)),
-		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "scanreports", "persistentvolumeclaims", "replicationcontrollers", "namespaces"}, path.Base(at)):
+		slices.Contains([]string{"clusterroles", "roles", "rolebindings", "jobs", "configmaps", "secrets", "scanreports", "persistentvolumeclaims", "replicationcontrollers", "namespaces"}, path.Base(at)):
 		var items []document
 		for _, key := range slices.Sorted(maps.Keys(s.objects)) {
 			if path.Dir(key) == at || strings.Replace(path.Dir(key), "/namespaces/shop", "", 1) == at {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"path"
 	"slices"
 	"strconv"
 
@@ -21,8 +20,9 @@ import (
 // A HelmPruning deletes old revisions of Helm releases. It only deletes, so it works during etcd's NOSPACE alarm.
 type HelmPruning struct {
 	*Cluster
-	resource string
-	kept     int
+	resource  resource
+	namespace string
+	kept      int
 	// obsolete has the revisions to delete by NAMESPACE/RELEASE, the oldest first.
 	obsolete map[string][]helmRevision
 }
@@ -46,9 +46,9 @@ func (r helmRevision) isSuperseded() bool { return r.Labels["status"] == "supers
 // PlanHelmPruning finds what the releases have besides their newest revisions.
 func (c *Cluster) PlanHelmPruning(ctx context.Context, history *edit.HelmHistory) (*HelmPruning, error) {
 	kept := cmp.Or(history.Kept, edit.KeptRevisions)
-	p := &HelmPruning{Cluster: c, resource: "secrets", kept: kept, obsolete: map[string][]helmRevision{}}
+	p := &HelmPruning{Cluster: c, resource: secretsResource, namespace: history.Namespace, kept: kept, obsolete: map[string][]helmRevision{}}
 	if history.InConfigMaps {
-		p.resource = "configmaps"
+		p.resource = configMapsResource
 	}
 	releases, err := p.list(ctx, history)
 	if err != nil {
@@ -65,18 +65,12 @@ func (c *Cluster) PlanHelmPruning(ctx context.Context, history *edit.HelmHistory
 	return p, nil
 }
 
-func (p *HelmPruning) collection(namespace string) string {
-	if namespace == "" {
-		return "/api/v1/" + p.resource
-	}
-	return path.Join("/api/v1/namespaces", url.PathEscape(namespace), p.resource)
-}
+// revisionsQuery asks for small pages, because the API server loads each revision whole.
+func revisionsQuery() url.Values { return url.Values{"labelSelector": {"owner=helm"}, "limit": {"20"}} }
 
-// list reads small pages, because the API server loads each revision whole.
 func (p *HelmPruning) list(ctx context.Context, history *edit.HelmHistory) (map[string][]helmRevision, error) {
 	releases := map[string][]helmRevision{}
-	query := url.Values{"labelSelector": {"owner=helm"}, "limit": {"20"}}
-	return releases, listPages(ctx, p.api, p.collection(history.Namespace), query, asMetadataList, func(r helmRevision) {
+	return releases, listPages(ctx, p.api, p.resource.path(p.namespace), revisionsQuery(), asMetadataList, func(r helmRevision) {
 		if name := r.Labels["name"]; r.version() > 0 && name == cmp.Or(history.Release, name) {
 			releases[r.Namespace+"/"+name] = append(releases[r.Namespace+"/"+name], r)
 		}
@@ -105,7 +99,8 @@ func (p *HelmPruning) Preview(ctx context.Context) (lines []string, _ error) {
 	}
 	return append(lines,
 		fmt.Sprintf("each release keeps its newest %s, the deployed one and the last superseded one", checks.Count(p.kept, "revision")),
-		"WARNING: this cannot be undone, and Helm cannot roll back to a deleted revision",
+		p.backupNote(),
+		"Helm can roll back to a deleted revision only after you have created it again",
 	), nil
 }
 
@@ -121,11 +116,17 @@ func (p *HelmPruning) Selected() (uids []types.UID) {
 
 // Do implements [txn.Action]. It skips a revision that has changed since the plan.
 func (p *HelmPruning) Do(ctx context.Context) (string, error) {
-	d := bulkDeletion{Cluster: p.Cluster, noun: "revision"}
+	saved, err := p.backUp(ctx, "helm-"+p.resource.Name, func(b *backup) error {
+		return b.addListed(ctx, p.resource, p.namespace, revisionsQuery(), p.Selected())
+	})
+	if err != nil {
+		return "", err
+	}
+	d := bulkDeletion{Cluster: p.Cluster, backup: saved, noun: "revision"}
 	for _, release := range slices.Sorted(maps.Keys(p.obsolete)) {
 		for _, r := range p.obsolete[release] {
 			options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &r.UID, ResourceVersion: &r.ResourceVersion}}
-			if err := d.delete(ctx, p.collection(r.Namespace), r.ObjectMeta, options); err != nil {
+			if err := d.delete(ctx, p.resource.path(r.Namespace), r.ObjectMeta, options); err != nil {
 				return "", err
 			}
 		}
@@ -134,5 +135,5 @@ func (p *HelmPruning) Do(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return result + shrinkingHint, nil
+	return result + shrinkingHint + "\n" + p.wayBack(saved), nil
 }

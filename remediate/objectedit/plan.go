@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -31,6 +32,9 @@ type Cluster struct {
 	uid     string // of kube-system; empty if the user may not read that
 	Journal journal.Dir
 	note    func(format string, a ...any)
+	// Archive takes the objects of a bulk deletion. Connection is for the printed command that creates them again.
+	Archive    txn.Archive
+	Connection command.Connection
 
 	conf *rest.Config
 	dns  clusterDNS

@@ -197,12 +197,14 @@ func (p *Pruning) Preview(ctx context.Context) (lines []string, _ error) {
 	if p.spared > 0 {
 		lines = append(lines, p.whySpared())
 	}
-	warning := "WARNING: this cannot be undone, and their results are missing until their controller reports again"
-	if p.isOfJobs() {
-		lines = append(lines, fmt.Sprintf("of the finished Jobs with like names, the newest %d stay", edit.KeptJobs))
-		warning = "WARNING: this cannot be undone, and it also deletes their pods, with the logs, and what they own, such as ConfigMaps"
+	if !p.isOfJobs() {
+		return append(lines, p.backupNote(), "their results are missing until their controller reports again"), nil
 	}
-	return append(lines, warning), nil
+	return append(lines,
+		fmt.Sprintf("of the finished Jobs with like names, the newest %d stay", edit.KeptJobs),
+		p.backupNote()+", with the ConfigMaps and Secrets that they own",
+		"WARNING: this also deletes their pods with the logs, and any other objects that they own; those are not saved",
+	), nil
 }
 
 // Selected implements [txn.Deletion].
@@ -221,9 +223,13 @@ func (p *Pruning) Do(ctx context.Context) (string, error) {
 	if p.selection.WaitOnly {
 		return p.awaitBacklog(ctx), nil
 	}
+	saved, err := p.backUp(ctx, p.resource.String(), func(b *backup) error { return p.save(ctx, b) })
+	if err != nil {
+		return "", err
+	}
 	// The default for Jobs is to orphan their pods, which adds a finalizer. That write fails during the alarm.
 	background := metav1.DeletePropagationBackground
-	d := bulkDeletion{Cluster: p.Cluster, noun: p.resource.Kind}
+	d := bulkDeletion{Cluster: p.Cluster, backup: saved, noun: p.resource.Kind}
 	for _, group := range p.groups() {
 		for _, o := range p.obsolete[group] {
 			options := metav1.DeleteOptions{PropagationPolicy: &background, Preconditions: &metav1.Preconditions{UID: &o.UID}}
@@ -242,5 +248,18 @@ func (p *Pruning) Do(ctx context.Context) (string, error) {
 	if p.isOfJobs() {
 		result += "; " + p.awaitBacklog(ctx)
 	}
-	return result + shrinkingHint, nil
+	return result + shrinkingHint + "\n" + p.wayBack(saved), nil
+}
+
+func (p *Pruning) save(ctx context.Context, b *backup) error {
+	namespace := p.selection.Namespace
+	if err := b.addListed(ctx, p.resource, namespace, url.Values{"limit": {"100"}}, p.Selected()); err != nil || !p.isOfJobs() {
+		return err
+	}
+	for _, owned := range []resource{configMapsResource, secretsResource} {
+		if err := b.addDependents(ctx, owned, namespace); err != nil {
+			return needing(err, "list and get on ConfigMaps and Secrets")
+		}
+	}
+	return nil
 }

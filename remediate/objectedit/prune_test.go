@@ -64,7 +64,7 @@ func TestOnlyFinishedJobsThatNothingRecreatesArePruned(t *testing.T) {
 	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop"}), "--prefix or --cronjob")
 	s.want(prune(edit.Pruning{Resource: "configmaps", Namespace: "shop", Prefix: "s"}), "only Jobs and reports")
 	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", CronJob: "sync"}), "found no jobs.batch")
-	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "", "delete 2 Jobs in namespace shop", "cannot be undone")
+	s.want(prune(edit.Pruning{Resource: "jobs", Namespace: "shop", Prefix: "sync-"}), "", "delete 2 Jobs in namespace shop", "first saves them")
 	want := []string{"export", "sync-0", "sync-3", "sync-4", "sync-5", "sync-argo", "sync-cron", "sync-held", "sync-helm", "sync-operator", "sync-runs", "sync-schema-v3"}
 	if got := s.namesIn(jobs); !slices.Equal(got, want) {
 		t.Errorf("the Jobs %q are left, want %q", got, want)

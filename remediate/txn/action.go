@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -59,6 +60,8 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if !r.Brief {
 		result = "done: " + result
 	}
-	fmt.Fprintln(r.Console.Stdout, clean(result))
+	for line := range strings.SplitSeq(result, "\n") {
+		fmt.Fprintln(r.Console.Stdout, clean(line))
+	}
 	return nil
 }
