@@ -99,6 +99,7 @@ changes no file, so there is nothing to undo.
 
 With --exited in place of NAME, it stops nothing. It starts an API server,
 controller manager or scheduler that has exited and waits in its back-off.
+The logs of a component's earlier runs are saved in /var/lib/ktriage/logs.
 
 ` + editExitCodes,
 		Example: `  ktriage fix restart kube-apiserver --ssh=cp-1,cp-2

@@ -3,6 +3,7 @@ package fileedit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -23,7 +24,7 @@ func (a BackOffEnd) Preview(context.Context) ([]string, error) {
 	if a.Node.Brief {
 		return nil, nil
 	}
-	return []string{"start each API server, controller manager and scheduler that has exited, and remove the logs of its earlier runs"}, nil
+	return []string{"start each API server, controller manager and scheduler that has exited, after saving the logs of its earlier runs in " + a.Node.root.Path(logsDir)}, nil
 }
 
 // Do implements [txn.Action].
@@ -33,6 +34,7 @@ func (a BackOffEnd) Do(ctx context.Context) (string, error) {
 		return "nothing was started, because the kubelet is not healthy: " + err.Error(), nil
 	}
 	var started, waiting []string
+	var unsaved string
 	deadline := time.Now().Add(cmp.Or(n.maxWait, dependencyWait))
 	err := n.pollUntil(ctx, func(ctx context.Context) (bool, error) {
 		v, err := n.observeComponents(ctx)
@@ -46,7 +48,11 @@ func (a BackOffEnd) Do(ctx context.Context) (string, error) {
 			case !v.hasWhatItNeeds(name):
 				waiting = append(waiting, name)
 			default:
-				if err := n.restart(ctx, name, v[name]); err != nil {
+				switch err := n.removeRuns(ctx, name, v[name]); {
+				case errors.Is(err, errLogsNotSaved):
+					unsaved = fmt.Sprintf("the back-off of %s goes on: %v", name, err)
+					return true, nil
+				case err != nil:
 					return false, fmt.Errorf("start %s: %w", name, err)
 				}
 				started = append(started, name)
@@ -57,6 +63,8 @@ func (a BackOffEnd) Do(ctx context.Context) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
+	case unsaved != "":
+		return unsaved, nil
 	case len(waiting) > 0:
 		return "the back-off of " + phrase.And(waiting) + " goes on, because the API server or etcd is not ready", nil
 	case len(started) > 0:

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/shirou/gopsutil/v3/disk"
+
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit/content"
@@ -51,6 +53,7 @@ type Node struct {
 	systemctl    func(context.Context, ...string) (string, error)
 
 	unitJournal func(ctx context.Context, unit string) []byte
+	diskUsage   func(ctx context.Context, path string) (*disk.UsageStat, error) // nil, except in tests
 	freeBytes   func(ctx context.Context, path string) (uint64, error)
 
 	hasRestartedStuckKubelet bool
@@ -83,6 +86,12 @@ func Inspect(root string) *Node {
 		n.unitJournal = unitJournal
 	}
 	return n
+}
+
+func (n *Node) note(format string, a ...any) {
+	if n.Note != nil {
+		n.Note(format, a...)
+	}
 }
 
 const defaultKubeconfig = unfinished.ConfigDir + "/kubelet.conf"

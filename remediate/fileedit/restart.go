@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -9,21 +10,50 @@ import (
 	"github.com/ktriage/ktriage/internal/live/cri"
 )
 
-// restart restarts the kubelet or a static pod's container. It also removes the container's earlier runs. With one
-// left, the kubelet's back-off could last five minutes.
+// restart restarts the kubelet or a static pod's container. If the container's logs cannot be saved, it waits
+// for the kubelet's back-off.
 func (n *Node) restart(ctx context.Context, name string, in part) error {
 	if name == kubelet {
 		return n.restartUnit(ctx, program.Of(n.found, host.Kubelet).Restart().Unit)
 	}
-	return n.runtime(func(conn cri.Conn) (err error) {
+	err := n.runtime(func(conn cri.Conn) (err error) {
 		for _, c := range slices.Backward(in.runs) {
 			if c.Running {
 				err = conn.Stop(ctx, c.ID, in.graceSeconds())
 			}
-			_ = conn.Remove(ctx, c.ID) // the kubelet may be quicker
 		}
 		return err
 	})
+	if unsaved := n.removeRuns(ctx, name, in); unsaved != nil {
+		n.note("the back-off of %s goes on: %v", name, unsaved)
+	}
+	return err
+}
+
+// removeRuns saves the logs of a container's runs, and removes those runs. With one left, the kubelet's back-off could
+// last five minutes.
+func (n *Node) removeRuns(ctx context.Context, name string, in part) error {
+	files := 0
+	var unsaved error
+	err := n.runtime(func(conn cri.Conn) error {
+		for _, c := range slices.Backward(in.runs) {
+			status, err := conn.Status(ctx, c.ID)
+			if err != nil { // the kubelet was quicker
+				continue
+			}
+			saved, err := n.saveLogs(ctx, name, c, status.Log)
+			if files += saved; err != nil {
+				unsaved = err
+				break
+			}
+			_ = conn.Remove(ctx, c.ID) // as above
+		}
+		return nil
+	})
+	if files > 0 {
+		n.note("saved the earlier logs of %s in %s", name, n.root.Path(logsDir))
+	}
+	return cmp.Or(err, unsaved)
 }
 
 func (n *Node) restartUnit(ctx context.Context, unit string) error {

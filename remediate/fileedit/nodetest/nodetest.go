@@ -262,6 +262,9 @@ func (n *Node) ContainerStatus(_ context.Context, in *runtimeapi.ContainerStatus
 			if p.has("--crash") {
 				status.ExitCode, status.Reason, status.LogPath = 1, "Error", "/var/log/crash.log"
 			}
+			if p.backsOff {
+				status.LogPath = "/var/log/pods/" + p.Name + "/0.log"
+			}
 			if p.has("--first") {
 				status.LogPath = "/var/log/first.log"
 			}
@@ -311,6 +314,9 @@ func (n *Node) RemoveContainer(_ context.Context, in *runtimeapi.RemoveContainer
 	for _, p := range n.pods {
 		if p.container == in.ContainerId && p.backsOff {
 			p.container, p.backsOff = "", false
+			if err := os.RemoveAll(filepath.Join(n.Root, "var/log/pods", p.Name)); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return new(runtimeapi.RemoveContainerResponse), nil
