@@ -18,6 +18,15 @@ func (s Service) Door() collectors.Target {
 // ServerName is the name by which the API server verifies who answers.
 func (s Service) ServerName() string { return s.Name + "." + s.Namespace + ".svc" }
 
+// URL is where one of the backend's pods serves a Service.
+func (b Backend) URL(s Service, p Pod) string {
+	u := url.URL{Scheme: "pod+https", Host: s.Namespace, Path: "/" + p.Name + ":" + itoa(b.Port(s.Port)), RawQuery: "name=" + url.QueryEscape(s.ServerName())}
+	if p.Node != "" {
+		u.User = url.User(p.Node)
+	}
+	return u.String()
+}
+
 // Shown is the certificates that a pod behind each Service shows that the API
 // server calls. They are asked for by port-forward to a pod that is ready, since
 // nothing else leads there from outside. A run in a pod can also connect directly.
@@ -35,11 +44,7 @@ var Shown = &collectors.Fact[certificates.Chain]{
 			t := x.Door()
 			if b := backends[x.ID()]; len(b.Pods) > 0 && b.Port(x.Port) > 0 {
 				p := b.Pods[0]
-				u := url.URL{Scheme: "pod+https", Host: x.Namespace, Path: "/" + p.Name + ":" + itoa(b.Port(x.Port)), RawQuery: "name=" + url.QueryEscape(x.ServerName())}
-				if p.Node != "" {
-					u.User = url.User(p.Node)
-				}
-				t.Node, t.Addr = p.Node, u.String()
+				t.Node, t.Addr = p.Node, b.URL(x, p)
 			}
 			out = append(out, t)
 		}

@@ -109,10 +109,11 @@ func (a *app) fixHelmHistory() *cobra.Command {
 		Short: "Delete the old revisions of Helm releases, to make room in etcd",
 		Long: `Delete the superseded and failed revisions of one release, or of each release
 in the namespace. The newest ones stay. So do the deployed one and the last
-superseded one. No workload changes, and the deletion cannot be undone.
+superseded one. No workload changes.
 
-It reads only metadata, and works during etcd's NOSPACE alarm. Without
---timeout, it stops after 30 minutes.
+It first saves the revisions in the state directory, and prints the command that
+creates them again. It works during etcd's NOSPACE alarm. Without --timeout, it
+stops after 30 minutes.
 
 Exit codes: 0 done, 4 refused or nothing to delete, 5 stopped partway,
 64 usage error.`,
@@ -127,7 +128,9 @@ func (a *app) fixPrune() *cobra.Command {
 		Use:   edit.PruneCommand + " RESOURCE",
 		Short: "Delete finished Jobs or a scanner's reports, to make room in etcd",
 		Long: `Delete finished Jobs with their pods, or the reports that a scanner keeps about
-other objects. The deletion cannot be undone.
+other objects. It first saves them in the state directory, and prints the
+command that creates them again. A Job comes back suspended, with the ConfigMaps
+and Secrets that it owned. Its pods and their logs are not saved.
 
 Jobs need --prefix or --cronjob. Of those with like names, the newest three
 stay. So do those that Helm, a GitOps tool or an operator manages, because they
@@ -173,7 +176,8 @@ func (a *app) fixCABundle() *cobra.Command {
 		Short: "Make webhooks and APIServices trust a Service's certificate",
 		Long: `Read the certificate that a pod behind the Service presents, and find its CA in
 the Secrets of that namespace. Add the CA to every caBundle for the Service that
-lacks it. If no Secret has the CA, add the presented certificate itself.
+lacks it. If no Secret has the CA, add the presented certificate itself. Remove
+the earlier CAs that nothing uses.
 
 If the caBundles are right and the pods have only not loaded the certificate
 from their Secret, restart their Deployment instead.

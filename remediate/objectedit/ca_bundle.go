@@ -30,10 +30,12 @@ type bundleField struct {
 	resource, name, path string
 	webhooks.Caller
 	served certificates.Chain
+	// replicas are the certificates of all pods behind the Service. It is nil unless each of them was read.
+	replicas []certificates.Chain
 }
 
 // PlanCABundle plans to make the API server accept the certificate that a Service presents.
-// If the backend has only not loaded its new certificate, the plan restarts it. Otherwise it adds the issuer to each caBundle.
+// If the backend has only not loaded its new certificate, the plan restarts it. Otherwise it puts the issuer into each caBundle.
 func (c *Cluster) PlanCABundle(ctx context.Context, b *edit.CABundle) (*Edit, error) {
 	id := b.Namespace + "/" + b.Service
 	src, err := live.New(c.dns.source)
@@ -59,6 +61,13 @@ func (c *Cluster) PlanCABundle(ctx context.Context, b *edit.CABundle) (*Edit, er
 			e.caution = "the caBundles are right for the certificate in its Secret, but its pods still present an earlier one"
 		}
 		return e, err
+	}
+	for i, f := range stale {
+		if i > 0 && f.Service.Port == stale[i-1].Service.Port {
+			stale[i].replicas = stale[i-1].replicas
+		} else {
+			stale[i].replicas = readReplicas(ctx, src, f.Service, backends[id])
+		}
 	}
 	hasExpired := func(c *x509.Certificate) bool { return time.Now().After(c.NotAfter) }
 	if b.Renew && slices.ContainsFunc(stale[0].served, hasExpired) {
@@ -196,7 +205,7 @@ func outdatedBackend(backends []appsv1.Deployment, stale []bundleField, stored [
 }
 
 // addIssuers returns one edit for each object with a stale caBundle, and says where the added certificates come from.
-// It keeps the certificates that are still valid, because other replicas may need them.
+// It removes the certificates that nothing uses.
 func addIssuers(stale []bundleField, stored []storedChain, now time.Time) (edits []*edit.Object, notes []string, _ error) {
 	if secret := secretOfSuccessor(stale, stored, now); secret != "" {
 		return nil, nil, fmt.Errorf("the caBundles are right for the later certificate in Secret %s, "+
@@ -207,11 +216,12 @@ func addIssuers(stale []bundleField, stored []storedChain, now time.Time) (edits
 		if err != nil {
 			return nil, nil, err
 		}
-		if !slices.Contains(notes, note) {
-			notes = append(notes, note)
+		kept, fates := f.casInUse(stored, now)
+		for _, note := range append([]string{note}, fates...) {
+			if !slices.Contains(notes, note) {
+				notes = append(notes, note)
+			}
 		}
-		kept, _ := certificates.Read([]byte(f.Bundle.PEM)) // it is empty for a caBundle that cannot be read
-		kept = slices.DeleteFunc(kept, func(c *x509.Certificate) bool { return now.After(c.NotAfter) })
 		value := base64.StdEncoding.EncodeToString(certificates.Write(append(kept, issuer)))
 		if n := len(edits); n == 0 || edits[n-1].Resource != f.resource || edits[n-1].Name != f.name {
 			edits = append(edits, &edit.Object{Resource: f.resource, Name: f.name})
@@ -234,9 +244,7 @@ func secretOfSuccessor(stale []bundleField, stored []storedChain, now time.Time)
 
 // issuerOf returns the certificate to trust for a served chain. It prefers a CA from a Secret to the end of that chain.
 func issuerOf(served certificates.Chain, serverName string, stored []storedChain, now time.Time) (_ *x509.Certificate, note string, _ error) {
-	verify := func(root *x509.Certificate) error {
-		return certificates.ReadBundle(certificates.Write([]*x509.Certificate{root})).Vouches(served, serverName, now)
-	}
+	verify := func(root *x509.Certificate) error { return verifyWith(root, served, serverName, now) }
 	for _, s := range stored {
 		for _, c := range s.chain {
 			if c.IsCA && verify(c) == nil {
