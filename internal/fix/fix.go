@@ -105,7 +105,7 @@ func (x *Fixer) timeout() time.Duration { return cmp.Or(x.Timeout, txn.DefaultTi
 
 func (x *Fixer) runner(dir journal.Dir) txn.Runner {
 	r := txn.Runner{
-		Gate: x.api, Console: x.Console, Journal: dir, Show: x.operator().Show, DryRun: x.DryRun, Timeout: x.timeout(), ID: x.EditID,
+		Gate: admission{Fixer: x}, Console: x.Console, Journal: dir, Show: x.operator().Show, DryRun: x.DryRun, Timeout: x.timeout(), ID: x.EditID,
 		OnUnverified: x.step.OnUnverified, OnOutage: x.step.OnOutage, Brief: x.Brief,
 	}
 	if !x.Yes {

@@ -63,6 +63,12 @@ func (x *Fixer) runRecipeHere(ctx context.Context, request *edit.Recipe) error {
 	case !x.Yes && !x.operator().Confirm(ctx):
 		return txn.ErrNotConfirmed
 	}
+	// The guard of such a plan passes if it cannot read the switch.
+	if !p.NeedsKubernetes() && !p.Options.WithoutKubernetes && p.Recipe != edit.SaveSnapshot {
+		if err := (admission{Fixer: x}).decide(ctx, x.api.CheckHaltPermission(ctx)); err != nil {
+			return err
+		}
+	}
 	return x.carryOut(ctx, s, p, false)
 }
 
@@ -250,7 +256,7 @@ func (x *Fixer) runRecipeOverSSH(ctx context.Context, request *edit.Recipe) erro
 		Operator: operator,
 		Brief:    x.Brief,
 	}
-	remote.Admit = x.api.CheckHalt
+	remote.Admit = admission{Fixer: x}.CheckHalt
 	if x.Verbose {
 		remote.Args = append(remote.Args, "--verbose")
 	}

@@ -63,10 +63,11 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 	case !x.Yes && !x.Confirm(ctx):
 		return txn.ErrNotConfirmed
 	}
-	if err := x.api.CheckHalt(ctx); err != nil {
+	admit := admission{Fixer: x}
+	if err := admit.CheckHalt(ctx); err != nil {
 		return err
 	}
-	if err := x.api.Lock(ctx); err != nil {
+	if err := admit.Lock(ctx); err != nil {
 		return err
 	}
 	if err := session.RunRestore(ctx, blocks, discardsWrites, x.Stdout); err != nil {

@@ -68,12 +68,12 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 	onlyReads := x.DryRun || (undo != nil && undo.List)
 	remote.Admit = func(ctx context.Context) (err error) {
 		if undo == nil {
-			err = x.api.CheckHalt(ctx)
+			err = admission{Fixer: x}.CheckHalt(ctx)
 		}
 		if err != nil || onlyReads {
 			return err
 		}
-		return x.api.Lock(ctx)
+		return admission{Fixer: x, isUndo: undo != nil}.Lock(ctx)
 	}
 	remote.Args = args
 	remote.Brief = x.Brief

@@ -40,7 +40,7 @@ func (x *Fixer) undo(ctx context.Context, u *edit.Undo) error {
 		if err != nil {
 			return err
 		}
-		r.Gate = x.api // an object's cluster is not this node's
+		r.Gate = admission{Fixer: x, isUndo: !r.ObeysHold}
 		return r.Undo(ctx, e.Entry, t)
 	})
 }

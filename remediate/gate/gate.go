@@ -26,6 +26,8 @@ type Gate struct {
 	IsFarEnd bool
 	// Note tells the user that a halt was passed.
 	Note func(format string, args ...any)
+	// IsWaived says that the operator has chosen to go on after a [Forbidden].
+	IsWaived bool
 
 	silent sync.Map // when each server last failed to answer in time
 	held   *API
@@ -37,8 +39,9 @@ const (
 	renewEvery    = 10 * time.Second
 )
 
-// Lock takes the Lease, or checks that the run still has it. It fails only if another run has it.
-// A Lease that cannot be written stops nothing, because a full etcd or a failing webhook may be the fault to repair.
+// Lock takes the Lease, or checks that the run still has it. It fails if another run has it, or with a [Forbidden].
+// Any other failure stops nothing, because a full etcd or a failing webhook may be the fault to repair. Nor does a denial
+// stop the edit of an object: a policy that denies every write may be its subject, and its resourceVersion keeps others out.
 func (a *API) Lock(ctx context.Context) error {
 	if a == nil || a.isSilent() {
 		return nil
@@ -59,6 +62,8 @@ func (a *API) Lock(ctx context.Context) error {
 	case holder != "" && g.IsFarEnd, g.held != nil:
 	case err == nil || errors.Is(err, context.DeadlineExceeded): // a write that has timed out may still take effect
 		g.hold(ctx, a)
+	case !a.IsNeeded && a.isForbiddenOnPurpose(ctx, err):
+		return &Forbidden{Unknown: "whether another repair is running", Permission: "get, create and update the Lease kube-system/" + live.LeaseName, Err: err}
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -135,11 +136,11 @@ func TestAClusterBehindAProxyIsIdentifiedByItsAPI(t *testing.T) {
 	}
 }
 
-func TestAnUnreadableHaltSwitchStopsOnlyChangesThroughTheAPI(t *testing.T) {
+func TestAnUnreadableHaltSwitchStopsAChangeOfANodeOnlyIfItIsForbidden(t *testing.T) {
 	for _, status := range []int{http.StatusForbidden, http.StatusUnauthorized, http.StatusInternalServerError} {
 		api := serve(t, &server{status: map[string]int{"ktriage-halt": status}}, new(Gate))
-		if err := api.CheckHalt(t.Context()); err != nil {
-			t.Errorf("%d stops the repair of a node: %v", status, err)
+		if err := api.CheckHalt(t.Context()); (err != nil) != (status == http.StatusForbidden) {
+			t.Errorf("%d: got %v for the repair of a node", status, err)
 		}
 		api.IsNeeded = true
 		err := api.CheckHalt(t.Context())
@@ -222,9 +223,44 @@ func TestTheLockOfAKilledRunIsFreeOnItsOwnMachine(t *testing.T) {
 	}
 }
 
-func TestALockThatCannotBeWrittenStopsNothing(t *testing.T) {
+func TestALockThatCannotBeStoredStopsNothing(t *testing.T) {
 	api := serve(t, &server{status: map[string]int{"ktriage": http.StatusInternalServerError}}, &Gate{Holder: "ops@laptop pid 1"})
 	if err := api.Lock(t.Context()); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestADenialCountsOnlyIfTheAPIServerWorks(t *testing.T) {
+	for _, tt := range []struct {
+		name, user  string
+		readyz      int
+		isAudited   bool
+		isForbidden bool
+	}{
+		{"RBAC denies the user", "alice", http.StatusOK, true, true},
+		{"RBAC denies the user while etcd is down", "alice", http.StatusInternalServerError, true, true},
+		{"a proxy denies everything", "", http.StatusForbidden, false, true},
+		{"the API server has not loaded RBAC", "kubernetes-admin", http.StatusForbidden, true, false},
+		{"the API server has lost its client CA", "system:anonymous", http.StatusOK, true, false},
+	} {
+		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if w.Header().Set("Content-Type", "application/json"); tt.isAudited {
+				w.Header().Set("Audit-Id", "1")
+			}
+			if r.URL.Path == "/readyz" {
+				w.WriteHeader(tt.readyz)
+				return
+			}
+			w.WriteHeader(http.StatusForbidden)
+			message := fmt.Sprintf(`configmaps "ktriage-halt" is forbidden: User %q cannot get resource "configmaps"`, tt.user)
+			json.NewEncoder(w).Encode(map[string]any{"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": 403, "message": message})
+		}))
+		t.Cleanup(web.Close)
+		api := new(Gate).API(&rest.Config{Host: web.URL})
+		for _, err := range []error{api.CheckHalt(t.Context()), api.CheckHaltPermission(t.Context()), api.Lock(t.Context())} {
+			if (err != nil) != tt.isForbidden || errors.As(err, new(*Forbidden)) != tt.isForbidden {
+				t.Errorf("%s: got %v, want a Forbidden: %t", tt.name, err, tt.isForbidden)
+			}
+		}
 	}
 }

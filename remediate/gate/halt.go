@@ -17,7 +17,8 @@ const haltSwitch = "the ConfigMap kube-system/" + cluster.HaltName
 // storageWait is longer than the 7 s after which etcd, by default, gives up on a read, and shorter than the 10 s of [live.Kube].
 const storageWait = 8 * time.Second
 
-// CheckHalt returns an error if the halt switch is on.
+// CheckHalt returns an error if the halt switch is on. If the API server is not needed, an outage stops nothing, and a
+// denial is a [Forbidden].
 func (a *API) CheckHalt(ctx context.Context) error {
 	if a == nil {
 		return nil
@@ -25,13 +26,30 @@ func (a *API) CheckHalt(ctx context.Context) error {
 	switch err := a.read(ctx, configMaps+cluster.HaltName+"?", nil); {
 	case err == nil && (a.IsNeeded || a.confirmHalt(ctx)):
 		return usererr.Hint(errors.New(haltSwitch+" halts repairs"), "ask whoever created it; deleting it allows repairs again")
-	case live.StatusCode(err) == http.StatusNotFound, !a.IsNeeded:
+	case err == nil, live.StatusCode(err) == http.StatusNotFound:
 		return nil
+	case !a.IsNeeded:
+		return a.forbiddenHalt(ctx, err)
 	case live.IsForbidden(err):
 		return usererr.Hint(fmt.Errorf("cannot tell whether repairs are halted: %w", err), "you need the permission to get "+haltSwitch)
 	default:
 		return fmt.Errorf("cannot tell whether %s halts repairs: %w", haltSwitch, err)
 	}
+}
+
+// CheckHaltPermission returns a [Forbidden] or nil. It is for a recipe, whose own guard obeys the switch.
+func (a *API) CheckHaltPermission(ctx context.Context) error {
+	if a == nil {
+		return nil
+	}
+	return a.forbiddenHalt(ctx, a.read(ctx, configMaps+cluster.HaltName+"?", nil))
+}
+
+func (a *API) forbiddenHalt(ctx context.Context, err error) error {
+	if !a.isForbiddenOnPurpose(ctx, err) {
+		return nil
+	}
+	return &Forbidden{Unknown: "whether repairs are halted", Permission: "get " + haltSwitch, Err: err}
 }
 
 // confirmHalt reports whether a halt in the API server's cache counts. It does not while etcd serves no reads, because nobody

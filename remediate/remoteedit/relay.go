@@ -13,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
-// A relay shows what a node says, and asks its question.
+// A relay shows what a node says, and asks its questions.
 type relay struct {
 	console  console.Console
 	operator txn.Operator
@@ -43,6 +43,12 @@ func (r *relay) handle(ctx context.Context, line string, stdin io.Writer) (err e
 		_, err = fmt.Fprintln(stdin, "yes")
 	case line == question:
 		err = txn.ErrNotConfirmed
+	case strings.HasPrefix(line, decision):
+		answer := "no"
+		if r.operator.Decide(ctx, "on "+r.host+": "+term.Clean(line[len(decision):])) {
+			answer = "yes"
+		}
+		_, err = fmt.Fprintln(stdin, answer)
 	case line == verified:
 		r.isVerified = true
 	case line == outage:

@@ -1,5 +1,5 @@
 // Package remoteedit runs an edit on nodes through ssh. The node makes the whole transaction, and restores when its
-// standard input ends. It sends lines that begin with a tag, and gets only the edit and the answer to its question.
+// standard input ends. It sends lines that begin with a tag, and gets only the edit and the answers to its questions.
 package remoteedit
 
 import (
@@ -19,7 +19,7 @@ import (
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
 // Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
-const PeerFlag = "ssh-edited-host"
+const PeerFlag = "ssh-changed-host"
 
 // BriefFlag gives the far end [txn.Runner.Brief].
 const BriefFlag = "ssh-brief"
@@ -45,6 +45,8 @@ const (
 	note     = "2 "
 	passing  = "5 "
 	question = "? "
+	// decision precedes the question of [txn.Operator.Decide].
+	decision = "?? "
 	// verified is a whole line.
 	verified = "! verified"
 	// outage is a whole line. It says that what the node edits did not work before the edit.
@@ -101,12 +103,16 @@ func (n *NearEnd) Show(preview txn.Shown) error {
 	return err
 }
 
-// Decide implements [txn.Operator]. The near end takes no other question than that about the preview.
-func (*NearEnd) Decide(context.Context, string) bool { return false }
+// Decide implements [txn.Operator].
+func (n *NearEnd) Decide(ctx context.Context, text string) bool {
+	return n.ask(ctx, decision+strings.ReplaceAll(text, "\n", " "))
+}
 
 // Confirm implements [txn.Operator].
-func (n *NearEnd) Confirm(ctx context.Context) bool {
-	fmt.Fprintln(n.out, question)
+func (n *NearEnd) Confirm(ctx context.Context) bool { return n.ask(ctx, question) }
+
+func (n *NearEnd) ask(ctx context.Context, line string) bool {
+	fmt.Fprintln(n.out, line)
 	select {
 	case line := <-n.answer:
 		return line == "yes"
@@ -128,10 +134,11 @@ func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) 
 	c.Stdout, c.Stderr = &tagged{to: out, tag: output}, &tagged{to: out, tag: note}
 	c.PassingTo = &tagged{to: out, tag: passing}
 	go func() { // ends with the input, or the program
-		if in.Scan() {
-			answer <- in.Text()
-		}
 		for in.Scan() {
+			select {
+			case answer <- in.Text():
+			default: // the near end answers each question once
+			}
 		}
 		cancel(errors.New("the ssh session ended"))
 	}()

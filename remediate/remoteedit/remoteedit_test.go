@@ -1,8 +1,13 @@
 package remoteedit
 
 import (
+	"io"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 func TestWhatSeveralHostsPrintIsShownOnce(t *testing.T) {
@@ -24,5 +29,26 @@ func TestTheLastHostOfAPlanHasNoSuccessor(t *testing.T) {
 		if got := slices.Contains(args, "--"+SuccessorFlag); got != want {
 			t.Errorf("%s gets %q", hosts[i], args)
 		}
+	}
+}
+
+func TestANodeGetsAnAnswerToEachOfItsQuestions(t *testing.T) {
+	answers, stdin := io.Pipe()
+	stdout, out := io.Pipe()
+	defer stdin.Close()
+	ctx, nearEnd := Serve(t.Context(), &console.Console{Stdin: answers, Stdout: out})
+	var got []bool
+	go func() {
+		defer out.Close()
+		got = []bool{nearEnd.Decide(ctx, "first?"), nearEnd.Decide(ctx, "second?"), nearEnd.Confirm(ctx)}
+	}()
+	var asked strings.Builder
+	terminal := console.Console{Stdin: strings.NewReader("no\nyes\nyes\n"), Stdout: io.Discard, Stderr: &asked}
+	r := relay{console: terminal, operator: txn.Terminal{Console: &terminal}, host: "cp-1"}
+	if err := r.run(t.Context(), stdin, stdout); err != nil {
+		t.Fatal(err)
+	}
+	if want := []bool{false, true, true}; !slices.Equal(got, want) || !strings.Contains(asked.String(), "on cp-1: second?") {
+		t.Errorf("got %v after %q, want %v", got, asked.String(), want)
 	}
 }
