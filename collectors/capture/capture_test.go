@@ -262,6 +262,32 @@ func TestBrokenRecordingsAreErrors(t *testing.T) {
 }
 
 // TestALargeReplyIsHeldPacked reads a recording that unpacks to far more than it is.
+func TestADamagedCaptureIsRefused(t *testing.T) {
+	_, whole := record(t, capture.NewScript(start, 10*time.Second, txtar.Parse([]byte(script))))
+	const header = 10 // of gzip, which has no checksum
+	refused := 0
+	for i := header; i < len(whole); i += 7 {
+		damaged := bytes.Clone(whole)
+		damaged[i] ^= 1 << (i % 8)
+		gz, _ := gzip.NewReader(bytes.NewReader(damaged))
+		if _, err := io.Copy(io.Discard, gz); err == nil || err == io.ErrUnexpectedEOF {
+			continue // an unused bit, or it looks truncated
+		}
+		refused++
+		if _, err := capture.Open(bytes.NewReader(damaged)); err == nil || !strings.HasPrefix(err.Error(), "damaged ktriage capture: ") {
+			t.Errorf("byte %d: got %v, want a damaged capture", i, err)
+		}
+	}
+	if refused == 0 {
+		t.Error("no flipped bit damaged the capture")
+	}
+	for name, intact := range map[string][]byte{"without its checksum": whole[:len(whole)-8], "before other output": append(whole, "logout\n"...)} {
+		if _, err := capture.Open(bytes.NewReader(intact)); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 func TestALargeReplyIsHeldPacked(t *testing.T) {
 	text := strings.Repeat("etcd_server_has_leader 1\n", 4<<20)
 	whole := tarball(t, file{"requests/00001.json", `{"verb":"get","url":"x:/y"}`}, file{"requests/00001.body", text}, file{"ktriage.json", `{"formatVersion":1}`})

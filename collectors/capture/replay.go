@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -42,7 +43,7 @@ type record struct {
 }
 
 // Open reads an archive that a Recorder wrote. It returns an error, and no
-// recording, for anything else, for one that was broken off, and for one that
+// recording, for anything else, for one that is truncated or damaged, and for one that
 // is over the limits.
 func Open(r io.Reader) (*Capture, error) {
 	gz, err := gzip.NewReader(r)
@@ -50,16 +51,27 @@ func Open(r io.Reader) (*Capture, error) {
 		return nil, fmt.Errorf("not a ktriage capture: %w", err)
 	}
 	a := &archive{tar: tar.NewReader(io.LimitReader(gz, maxTotal+1)), out: &Capture{records: map[string][]record{}}, replaced: map[string][]record{}}
-	for {
-		done, err := a.next()
-		switch {
-		case err != nil:
-			return nil, fmt.Errorf("incomplete ktriage capture: %w", err)
-		case done:
-			a.out.attributeToPath()
-			return a.out, nil
-		}
+	for done := false; !done && err == nil; {
+		done, err = a.next()
 	}
+	if damage := verify(gz); damage != nil { // it also explains an error in the content
+		return nil, fmt.Errorf("damaged ktriage capture: %w", damage)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("incomplete ktriage capture: %w", err)
+	}
+	a.out.attributeToPath()
+	return a.out, nil
+}
+
+// verify reads on to gzip's checksum, which follows the end of the archive. A truncation is no damage.
+func verify(gz *gzip.Reader) error {
+	gz.Multistream(false) // a pipe may stay open after the capture
+	_, err := io.CopyN(io.Discard, gz, maxTotal)
+	if errors.Is(err, gzip.ErrChecksum) || errors.As(err, new(flate.CorruptInputError)) {
+		return err
+	}
+	return nil
 }
 
 type archive struct {

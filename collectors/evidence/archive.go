@@ -145,6 +145,16 @@ func (e *Evidence) take(in *input) (err error) {
 			err = fmt.Errorf("a bug in ktriage: %v", r)
 		}
 	}()
+	if err := e.excluded[in.name]; err != nil {
+		return err
+	}
+	if err = e.takeContent(in); in.unpacking != nil {
+		return e.verify(in, err)
+	}
+	return err
+}
+
+func (e *Evidence) takeContent(in *input) error {
 	head, err := in.head()
 	if err != nil {
 		return err
@@ -198,7 +208,8 @@ func (e *Evidence) takePacked(in *input, p packing) error {
 	}
 	inner := *in
 	inner.depth++
-	inner.in = bufio.NewReaderSize(e.meter(r), headSize)
+	inner.unpacking = &unpacking{r: e.meter(r)}
+	inner.in = bufio.NewReaderSize(inner.unpacking, headSize)
 	if in.again != nil {
 		inner.again = func() (io.ReadCloser, error) {
 			c, err := in.again()
@@ -349,7 +360,8 @@ func (e *Evidence) takeZipMembers(in *input, z *zip.Reader) error {
 			e.endTurn(seq.next(), x.name, err)
 			continue
 		}
-		if x.in = bufio.NewReaderSize(e.meter(r), headSize); exactTime(f.Extra) {
+		x.unpacking = &unpacking{r: e.meter(r)}
+		if x.in = bufio.NewReaderSize(x.unpacking, headSize); exactTime(f.Extra) {
 			x.modified = f.Modified
 		}
 		e.takeMember(seq, x, r, 0)

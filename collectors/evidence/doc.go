@@ -109,6 +109,7 @@
 //
 //   - --timeout (1m), Ctrl-C, a truncated archive, 4 GiB per file, 32 GiB or 100,000 files in all: what was read is
 //     diagnosed; the status is never ok.
+//   - a compressed file that fails its checksum: all files are read again without it; the status is never ok.
 //   - a list that breaks off: its objects are dropped, because a part would pass for the whole; its messages still count.
 //     After --timeout or Ctrl-C its pods count as a partial list.
 //   - per object: 16 MiB of text, 500,000 keys and values, or 32 MiB in memory: its list is dropped and the rest of the

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -37,7 +38,7 @@ type Evidence struct {
 
 	// Excerpt is set if the evidence is a few files. It makes the report shorter, and sets [logs.Log.InputLines].
 	Excerpt bool
-	// Incomplete is set if reading ended early: at a timeout, a limit or a broken stream.
+	// Incomplete is set if reading ended early: at a timeout, a limit, or a truncated or damaged file.
 	Incomplete bool
 	// LostObjects names the files with a list of nodes or pods that could not be read.
 	LostObjects []string
@@ -92,6 +93,9 @@ type Evidence struct {
 	database  func(*input) error // reads an etcd database into offline
 	auxiliary []string           // the other files of etcd data directories
 
+	damaged  map[string]error // the compressed files whose content turned out to be wrong
+	excluded map[string]error // those that an earlier reading has found
+
 	ended       func() error // why no more is to be read; nil while more is
 	files       int          // that were met in archives
 	staged      []staged
@@ -128,6 +132,24 @@ type Options struct {
 // by then counts. Files are opened in the order of their names, and several
 // may be read at once.
 func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
+	files = slices.Clone(files)
+	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
+	e := emptyEvidence(ctx, o)
+	e.readAll(files)
+	// A checksum comes after the content, which is in the index by then.
+	if damaged := e.damaged; len(damaged) > 0 {
+		if slices.ContainsFunc(files, func(f File) bool { return f.Once }) {
+			name := slices.Min(slices.Collect(maps.Keys(damaged)))
+			return nil, errors.New(plain(name + ": " + damaged[name].Error()))
+		}
+		e = emptyEvidence(ctx, o)
+		e.excluded, e.Incomplete = damaged, true
+		e.readAll(files)
+	}
+	return e.complete(files)
+}
+
+func emptyEvidence(ctx context.Context, o Options) *Evidence {
 	e := &Evidence{ended: func() error { return whyEnded(ctx) }, At: o.At, given: !o.At.IsZero(), apart: o.Apart, objects: map[string]*held{}, hashes: map[uint64][]byte{}}
 	e.health, e.claimUsers, e.emptyLists = map[objectRef]health{}, map[objectRef][]string{}, map[string]bool{}
 	e.since, e.until, e.stateful = o.Since, o.Until, map[int]bool{}
@@ -135,14 +157,17 @@ func New(ctx context.Context, files []File, o Options) (*Evidence, error) {
 	e.listings, e.runs = map[repetition][]objectRef{}, map[objectRef]podRun{}
 	e.statusCount, e.configMaps = map[interpret.Emitter]int{}, map[string][]byte{}
 	e.decoder = jsontree.Decoder{Keep: allowlist.Keeps, Limit: maxObjectSize}
+	e.damaged = map[string]error{}
 	e.audit.Since, e.audit.Until = o.Since, o.Until
 	e.database = func(in *input) error { return e.readDatabase(ctx, o.Databases, in) }
 	if o.Distribution != "" {
 		e.distribution = distro.Named(o.Distribution)
 	}
-	files = slices.Clone(files)
-	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
-	e.readAll(files)
+	return e
+}
+
+// complete relates what the files hold, once all are read.
+func (e *Evidence) complete(files []File) (*Evidence, error) {
 	contested := e.contested // objects that are derived from here on are of no part
 	e.Excerpt = len(files)+e.files <= maxExcerptFiles
 	e.offline.Audit = e.audit.Summary()

@@ -94,14 +94,15 @@ func Stream(name string, now time.Time, r io.Reader) File {
 // An input is one file while it is read: of a folder, of standard input, or out
 // of an archive.
 type input struct {
-	name     string
-	modified time.Time
-	in       *bufio.Reader
-	again    func() (io.ReadCloser, error) // nil where it can be read once only
-	depth    int                           // how many archives it is in
-	rank     int                           // of the part of the evidence that it is of
-	alone    bool                          // it is all the evidence: what it holds needs no longer name
-	turn     *turn                         // nil if no other file is being read
+	name      string
+	modified  time.Time
+	in        *bufio.Reader
+	again     func() (io.ReadCloser, error) // nil where it can be read once only
+	unpacking *unpacking                    // what in reads from, if it is the content of a compressed file
+	depth     int                           // how many archives it is in
+	rank      int                           // of the part of the evidence that it is of
+	alone     bool                          // it is all the evidence: what it holds needs no longer name
+	turn      *turn                         // nil if no other file is being read
 
 	// Of one document within a text file.
 	file      *textFile

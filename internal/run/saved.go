@@ -57,7 +57,10 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 	}
 	defer done()
 	if content != nil {
-		if r := readPacked(content); r != nil {
+		switch r, damage := readPacked(content); {
+		case damage != nil:
+			return nil, usererr.Usagef("%s: %s is damaged: %w", what, file, damage)
+		case r != nil:
 			return r, nil
 		}
 		return nil, usererr.Hint(usererr.Usagef("%s: %s %w", what, file, errArchive),
@@ -72,11 +75,18 @@ func (env *Env) ReadReport(what, file string) (*report.Report, error) {
 }
 
 // readPacked returns the report in the content of a compressed file, such as a ConfigMap's report.json.gz, or else nil.
-func readPacked(in io.Reader) *report.Report {
+// It returns an error only if the file is damaged.
+func readPacked(in io.Reader) (*report.Report, error) {
 	content := bufio.NewReader(in)
 	if head, _ := content.Peek(1); string(head) != "{" { // do not unpack a whole capture
-		return nil
+		return nil, nil
 	}
-	r, _ := report.Read(content)
-	return r
+	r, err := report.Read(content)
+	if err == nil {
+		return r, nil
+	}
+	if _, err := content.Peek(1); evidence.IsDamage(err) { // a decompressor repeats its error
+		return nil, err
+	}
+	return nil, nil
 }

@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -154,5 +155,9 @@ func tallyTail(t *audit.Tally, path string, limit int64) (int64, error) {
 	if _, err := io.CopyN(io.Discard, z, int64(unpacked)-limit); err != nil {
 		return 0, fmt.Errorf("read %s: %w", path, err)
 	}
-	return limit, t.Read(io.LimitReader(z, limit))
+	err = t.Read(io.LimitReader(z, limit))
+	if _, end := io.CopyN(io.Discard, z, 1); errors.Is(end, gzip.ErrChecksum) {
+		err = fmt.Errorf("%s is damaged: %w", path, end)
+	}
+	return limit, err
 }
