@@ -138,6 +138,22 @@ func (in *input) head() ([]byte, error) {
 	return b, nil
 }
 
+// without returns the input without a time prefix on its lines.
+func (in *input) without(prefix segment.TimePrefix) *input {
+	plain := *in
+	plain.in = bufio.NewReaderSize(prefix.Remove(in.in), headSize)
+	if in.again != nil {
+		plain.again = func() (io.ReadCloser, error) {
+			file, err := in.again()
+			if err != nil {
+				return nil, err
+			}
+			return closer{prefix.Remove(file), func() { file.Close() }}, nil
+		}
+	}
+	return &plain
+}
+
 // text reads an input that is kept whole.
 func (in *input) text() ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(in.in, maxText+1))

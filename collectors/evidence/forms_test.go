@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -242,5 +243,41 @@ func TestAListOfNoAlarmsIsRead(t *testing.T) {
 	}
 	if e := evidence(t, map[string]string{"x.json": "{}", "alarms.json": `{"alarms":[{"memberID":5,"alarm":1}]}`}); len(e.Left) != 1 || len(e.reports) != 1 {
 		t.Errorf("left %v, %d reports", e.Left, len(e.reports))
+	}
+}
+
+func TestATimePrefixChangesNothing(t *testing.T) {
+	describe := func(prefix string) string {
+		files := map[string]string{}
+		for name, text := range map[string]string{
+			"metrics": etcdBody,
+			"nodes":   "NAME   STATUS     ROLES    AGE   VERSION\nw-1    NotReady   <none>   9d    v1.34.3\n",
+			"log":     `{"level":"warn","ts":"2026-01-02T03:04:05.000Z","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"2s"}` + "\n",
+			"report":  "CRITICAL  The Kubernetes API is unavailable\n\nCause     etcdserver: mvcc: database space exceeded\n",
+		} {
+			for line := range strings.Lines(text) {
+				files[name] += prefix + line
+			}
+		}
+		e := evidence(t, files)
+		body, err := e.bodies[0].open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer body.Close()
+		metrics, _ := io.ReadAll(body)
+		return fmt.Sprint(e.Read, e.Left, e.At, hits(e), len(e.nodes()), string(metrics))
+	}
+	for _, prefix := range []string{"17:45:01  ", "2027-01-09T17:45:01.123456Z 01O "} {
+		if got, want := describe(prefix), describe(""); got != want {
+			t.Errorf("with %q: got %s, want %s", prefix, got, want)
+		}
+	}
+}
+
+func TestUTF16WithoutAMarkIsNamed(t *testing.T) {
+	appended := "kubectl get nodes\r\n" + strings.Join(strings.Split("NAME   STATUS\r\ncp-1   Ready\r\n", ""), "\x00")
+	if _, err := New(t.Context(), asFiles(map[string]string{"nodes": appended}), Options{}); err == nil || !strings.Contains(err.Error(), "UTF-16") {
+		t.Errorf("got %v, want the encoding named", err)
 	}
 }

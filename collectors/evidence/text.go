@@ -31,6 +31,7 @@ const (
 var (
 	errNotRecognised = errors.New("no known format or error message")
 	errNotText       = errors.New("it is not text")
+	errUTF16         = errors.New("it has UTF-16 text without a byte order mark at its start: save all of it as UTF-8")
 	errUnreadKind    = errors.New("no check reads objects of kind")
 )
 
@@ -78,6 +79,10 @@ type textFile struct {
 
 // readText runs an unpacked file through the input pipeline.
 func (e *Evidence) readText(in *input, head []byte) error {
+	if prefix, ok := segment.FindTimePrefix(head); ok {
+		in = in.without(prefix)
+		head, _ = in.head() // the scanner reports an error
+	}
 	text, converted := asJournal(in.in, head)
 	switch {
 	case converted:
@@ -86,6 +91,8 @@ func (e *Evidence) readText(in *input, head []byte) error {
 		return errors.New("it is empty")
 	case isEncrypted(head):
 		return errEncrypted
+	case isBinary(head) && isUTF16(head):
+		return errUTF16
 	case isBinary(head):
 		return errNotText
 	case isOwnOutput(head):
@@ -136,6 +143,13 @@ func isBinary(head []byte) bool {
 	}
 	return controls > 1+text/100
 }
+
+// isUTF16 reports whether a file's start would be text without the NUL beside each ASCII character.
+func isUTF16(head []byte) bool {
+	return utf16Words().Match(head) && !isBinary(bytes.ReplaceAll(head, []byte{0}, nil))
+}
+
+var utf16Words = lazyregexp.New(`(?:[ -~]\x00){8}`)
 
 // readParts reads the documents of a file, or of a string in one of its documents.
 func (e *Evidence) readParts(in *input, f *textFile, s *segment.Scanner) error {

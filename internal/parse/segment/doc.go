@@ -13,6 +13,8 @@
 // Numbers in it may vary. If it names a host, the lines of each host form their own documents, even if they are
 // interleaved.
 //
+// The time that a CI job puts before each line is removed from the whole file first: see [FindTimePrefix].
+//
 // In a file made with >>, a repeated top-level YAML key starts a new document and a repeated scrape is a later sample.
 // Nothing is summed.
 //
@@ -22,7 +24,7 @@
 //   - tickets and chat: Markdown and Jira fences, > quoting, indentation, no-break spaces.
 //   - line prefixes: kubectl logs --prefix --timestamps, CRI, stern, journalctl -o short*, syslog (RFC 5424), talosctl,
 //     grep -n, aws logs tail, logcli, Grafana.
-//   - any prefix that lines share: pdsh, parallel --tag, cat -n, CI logs, the borders of k9s and Terraform.
+//   - any prefix that lines share: pdsh, parallel --tag, cat -n, the borders of k9s and Terraform.
 //   - strings in JSON: the results of Ansible and AWS Systems Manager, OpenTelemetry exports.
 //   - JSON lines: Docker, journalctl -o json, stern, logcli, Fluentd, AKS diagnostics.
 //   - exports (logs only): CloudWatch, Cloud Logging, Azure Monitor, Loki, Elasticsearch; CSV with a time and a message
