@@ -29,7 +29,7 @@ var Stalled = &checks.Check{
 	Title:     "the API server responds as fast as its own metrics say",
 	Doc:       stalledDoc,
 	Observes:  condition.APIStalled,
-	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, apiserver.Pings, apiserver.CPUWaits, access.Via, cluster.Version},
+	Needs:     []collectors.Any{apiserver.Latency, apiserver.Fairness, apiserver.Pings, apiserver.CPUWaits, apiserver.Attempts, access.Via, cluster.Version},
 	Remedies: []checks.Remedy{
 		checkNode,
 		{Title: "time a request that needs no storage, also from another network", Command: "kubectl get --raw /livez/ping -v=6", Risk: checks.ReadOnly},
@@ -81,9 +81,13 @@ func stalled(p *checks.Pass) {
 		reportPause(p, pause)
 		longest = max(longest, pause.Seconds)
 	}
+	attempts, _ := checks.One(p, apiserver.Attempts) // without them, no health check was seen
+	hasHealthReport := len(attempts) > 0 && attempts[0].Gap == nil
 	switch _, versionGap := checks.One(p, cluster.Version); {
+	case !hasHealthReport && (hangs(versionGap) || (versionGap != nil && versionGap.Hop != "")): // apiserver-unreachable judges that
+		p.Unknown(t, versionGap)
 	case hangs(versionGap) && hangs(metricsGap) && own.slowest < stallPause:
-		reportHang(p, t, versionGap)
+		reportHang(p, t, attempts[0], versionGap)
 	case own.pauses >= stallCount && longest < longPause: // a longer pause is a warning already, and names its instance
 		compareWithHistograms(p, own, budget.StarvedShare(cpuWaits, t))
 	case longest == 0:
@@ -91,8 +95,12 @@ func stalled(p *checks.Pass) {
 	}
 }
 
-func reportHang(p *checks.Pass, t collectors.Target, versionGap *collectors.Gap) {
-	p.Critical(t, "API server passes its health check, but even /version and /metrics time out").
+func reportHang(p *checks.Pass, t collectors.Target, front apiserver.Attempt, versionGap *collectors.Gap) {
+	health := "passes its health check"
+	if !front.IsReady {
+		health = "responds to its health check with a failure"
+	}
+	p.Critical(t, "API server %s, but even /version and /metrics time out", health).
 		Quote(checks.Quote{Text: versionGap.Detail, Paraphrased: true}).Flag(condition.TimedOut).
 		Note(checks.NoteReason, "requests probably wait for an APF seat or an authorization webhook").
 		Remedy(checks.Remedy{

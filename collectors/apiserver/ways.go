@@ -148,6 +148,7 @@ type Attempt struct {
 	Outcome  Outcome         // at its own address
 	Detail   string          // what came back, where it did not answer
 	Took     float64         // seconds until the answer began; 0 without one
+	IsReady  bool            // it passed /readyz at that address
 	By       string          // by what way it was reached in the end; empty if by none
 	Gap      *collectors.Gap // of the attempt at its own address
 }
@@ -186,7 +187,7 @@ var Attempts = &collectors.Fact[[]Attempt]{
 }
 
 func attempt(i Instance, h Health, gap *collectors.Gap) Attempt {
-	a := Attempt{Instance: i, Outcome: OutcomeOf(gap), Took: h.Took.Seconds(), Gap: gap}
+	a := Attempt{Instance: i, Outcome: OutcomeOf(gap), Took: h.Took.Seconds(), IsReady: h.OK, Gap: gap}
 	if gap != nil {
 		a.Detail = gap.Detail
 	}
