@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // A tour is the state of [Loop.Guide].
@@ -23,6 +24,8 @@ type tour struct {
 	verdict proof.Verdict
 	// refusal is the last error of a plan that changed nothing.
 	refusal error
+	// hasDeclined says that the operator has turned down a plan.
+	hasDeclined bool
 }
 
 // Guide takes a person through the problems, the first one first, for as long as they want to go on.
@@ -44,6 +47,7 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 		if p.ID != shown.ID || p.Summary != shown.Summary {
 			l.draw(func(s *layout.Screen) { fixview.Headline(s, l.latest, p) })
 			if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
+				t.hasDeclined = true
 				break
 			}
 			l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p, l.Verbose) })
@@ -100,6 +104,7 @@ func (l *Loop) isOver(p report.Problem) bool {
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.
 func (l *Loop) note(t *tour, id string, result proof.Result, err error) {
 	t.passed[id] = result.Verdict != proof.Fixed
+	t.hasDeclined = t.hasDeclined || errors.Is(err, txn.ErrNotConfirmed)
 	if err != nil && !isDeclined(err) {
 		t.refusal = err
 		if !errors.Is(err, errNothingChanged) {
@@ -123,12 +128,14 @@ func (l *Loop) endTour(t tour, foundNothing bool) (proof.Verdict, error) {
 	switch {
 	case foundNothing && run.SawNothing(l.latest):
 		return "", usererr.Hint(errors.New("no check could be evaluated"), "ktriage doctor shows why")
-	case foundNothing:
+	case foundNothing && !t.hasDeclined && t.refusal == nil:
 		l.draw(func(s *layout.Screen) { fixview.NothingToFix(s, l.latest) })
 	case slices.ContainsFunc(t.unfixed, isStillThere):
 		return proof.NotFixed, nil
 	case t.verdict == "" && t.refusal != nil:
 		return "", errNothingChanged
+	case t.verdict == "" && t.hasDeclined:
+		return "", txn.ErrNotConfirmed
 	}
 	return t.verdict, nil
 }

@@ -210,7 +210,7 @@ func TestOneConfirmationCoversAPlanAndTheNextProblemIsOffered(t *testing.T) {
 func TestDecliningChangesNothing(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}})
 	s := c.session(t, true, "")
-	s.expect("", false, "Continue?")(s.Guide(t.Context()))
+	s.expect("", true, "Continue?", "not confirmed")(s.Guide(t.Context()))
 	c.wantApplied(t)
 }
 
@@ -219,7 +219,7 @@ func TestDangerousPlanNeedsTheWholeWord(t *testing.T) {
 	dangerous.Risk = checks.Dangerous
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{dangerous}})
 	s := c.session(t, true, "y")
-	s.expect("", false, "DANGER", "Type yes")(s.Guide(t.Context()))
+	s.expect("", true, "DANGER", "Type yes", "not confirmed")(s.Guide(t.Context()))
 	c.wantApplied(t)
 }
 

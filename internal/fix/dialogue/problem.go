@@ -252,6 +252,9 @@ func (l *Loop) HasCriticalProblem() bool {
 	return l.latest != nil && slices.ContainsFunc(l.latest.Problems, l.isCritical)
 }
 
+// ReachedNothing reports whether the latest diagnosis got no data from any component.
+func (l *Loop) ReachedNothing() bool { return l.latest != nil && l.latest.ReachedNothing() }
+
 func (l *Loop) isCritical(p report.Problem) bool { return p.Status == checks.Critical && !l.isOver(p) }
 
 // nameNextProblem keeps a fixed problem from passing for a healthy cluster.

@@ -116,6 +116,8 @@ func (l *Loop) offerResume(ctx context.Context, t *tour) {
 		if l.Console.Ask(ctx, "Show the steps that are left?") {
 			result, err := l.resume(ctx, record)
 			l.note(t, record.Problem.ID, result, err)
+		} else {
+			t.hasDeclined = true
 		}
 		return
 	}
