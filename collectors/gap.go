@@ -61,7 +61,8 @@ const (
 	WrongProtocol      Kind = "wrong protocol" // the server does not speak TLS or gRPC
 	ConnClosed         Kind = "connection closed"
 	ResponseTimeout    Kind = "response timeout"
-	GatewayError       Kind = "gateway error" // the target's load balancer answered 5xx in its place, or its jump host did not connect
+	GatewayError       Kind = "gateway error"    // the target's load balancer answered 5xx in its place, or its jump host did not connect
+	ForeignResponse    Kind = "foreign response" // something else answered in an API server's place, such as a proxy's login page
 )
 
 // A Hop is an intermediary between ktriage and the target of a request.

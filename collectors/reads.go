@@ -14,6 +14,8 @@ type Read struct {
 	Source SourceName
 	// Gap is nil if the source has answered. A 404 for an object or a list is an answer.
 	Gap *Gap
+	// HasData says that the answer was a success, and not a 404 or another error.
+	HasData bool
 }
 
 // ReadOf returns the read of a request. The gap may be nil.
@@ -22,13 +24,14 @@ func ReadOf(r Request, gap *Gap) Read {
 	if r.Verb != List { // only the query of a list selects other data; the others hold times and limits
 		url, _, _ = strings.Cut(url, "?")
 	}
+	hasData := gap == nil
 	if gap != nil && gap.Reason == Absent && r.Verb != Scrape {
 		gap = nil
 	}
 	if gap != nil && r.IsGone != nil && r.IsGone(gap) {
 		gap = nil
 	}
-	return Read{SourceName(string(r.Verb) + " " + url), gap}
+	return Read{SourceName(string(r.Verb) + " " + url), gap, hasData}
 }
 
 var partialList = Gapf(NotAsked, "the files have only a part of the list")
@@ -43,7 +46,9 @@ func (p *task) reads(ofAnswer *Gap) (all []Read) {
 		if gap == nil && a.Status >= 500 { // it is data only if the fact could read it, as from a health endpoint
 			gap = ofAnswer
 		}
-		all = append(all, ReadOf(p.requests[i], gap))
+		read := ReadOf(p.requests[i], gap)
+		read.HasData = a.Gap == nil && a.Status < 500
+		all = append(all, read)
 	}
 	return all
 }

@@ -150,6 +150,7 @@ func (a *archive) flush() {
 	if r.Gap != nil && !r.TypedGap {
 		r.Gap = typeLegacyGap(r.Gap, append([]string{r.URL}, r.Or...)...)
 	}
+	r.Gap = withForeignResponse(r.Gap)
 	key := r.key()
 	kept := a.out.records[key]
 	if r.Verb != collectors.List || r.Page != len(kept) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/internal/model/access"
 )
 
 // acceptFor is what kind of body is asked for.
@@ -30,13 +29,6 @@ func acceptFor(r collectors.Request) string {
 	return "application/json, text/plain;q=0.9, */*;q=0.8"
 }
 
-// A throttled request is sent again at most retries times, after the time that
-// the server named but at most maxRetryAfter.
-const (
-	retries       = 2
-	maxRetryAfter = 2 * time.Second
-)
-
 // askKube answers kube:/path.
 func (s *Source) askKube(ctx context.Context, a attempt, u *url.URL) (*collectors.Reply, *collectors.Gap) {
 	k, gap := s.kube()
@@ -44,7 +36,7 @@ func (s *Source) askKube(ctx context.Context, a attempt, u *url.URL) (*collector
 		return nil, gap.Prefix(a.way + ": ")
 	}
 	target := *k.base
-	a.prefix, a.viaAccessProxy = strings.TrimSuffix(k.base.Path, "/"), k.path().Proxy() != access.NoProxy
+	a = k.routed(a)
 	target.Path = a.prefix + u.Path
 	target.RawPath = ""
 	if u.RawPath != "" {
@@ -89,21 +81,18 @@ func (s *Source) askAPI(ctx context.Context, a attempt, who, addr string, rt htt
 		if err != nil {
 			return nil, collectors.Gapf(collectors.Bug, "%s: %v", who, err)
 		}
-		got, gap := s.exchange(ctx, who, addr, rt, req, a)
-		if gap != nil {
-			return nil, gap
-		}
+		got, gap := s.exchangeWithAPI(ctx, who, addr, rt, req, a)
+		isThrottled := got != nil && got.StatusCode == http.StatusTooManyRequests && retryAfter(got.Header, got.at) <= a.within
 		switch {
-		case got.StatusCode == http.StatusTooManyRequests && throttled < retries:
+		case isThrottled && throttled < retries:
 			throttled++
 			got.drop()
-			if err := pause(ctx, retryAfter(got.Header)); err != nil {
+			if err := pause(ctx, retryAfter(got.Header, got.at)); err != nil {
 				return nil, stopped(ctx, stageWaiting).gap(who)
 			}
 			continue
-		case a.viaAccessProxy && isGatewayError(got):
-			st, _ := readStatus(got)
-			return nil, statusGap(who, got.StatusCode, st.Message).Of(collectors.GatewayError)
+		case gap != nil:
+			return nil, gap
 		case got.StatusCode == http.StatusGone && page != "" && !resumed:
 			// The list changed too long ago. The server may let the rest be
 			// read as it is now: better than nothing, and no list that
@@ -115,9 +104,36 @@ func (s *Source) askAPI(ctx context.Context, a attempt, who, addr string, rt htt
 			page, resumed = st.Continue, true
 			continue
 		}
-		return answerOfAPI(a, who, got, strings.TrimPrefix(u.Path, a.prefix))
+		return answerOfAPI(a, who, got, a.pathOf(req))
 	}
 }
+
+// exchangeWithAPI is exchange with an API server. It turns two kinds of response into a gap:
+// one that something else has sent, and a refusal whose Retry-After is too long to wait for. Their bodies are closed.
+func (s *Source) exchangeWithAPI(ctx context.Context, who, addr string, rt http.RoundTripper, req *http.Request, a attempt) (*answer, *collectors.Gap) {
+	got, gap := s.exchange(ctx, who, addr, rt, req, a)
+	if gap != nil {
+		return nil, gap
+	}
+	gap = foreignGap(who, req.URL, a, got)
+	path, wait := a.pathOf(req), retryAfter(got.Header, got.at)
+	isRefusal := got.StatusCode == http.StatusTooManyRequests || got.StatusCode == http.StatusServiceUnavailable
+	switch {
+	case !isRefusal:
+		s.refusals.served(addr, path)
+	case wait > a.within:
+		if gap == nil {
+			st, _ := readStatus(got)
+			gap = statusGap(who, got.StatusCode, st.Message)
+		}
+		gap = refusedFor(gap, wait)
+		s.refusals.add(addr, path, refusal{got.at.Add(wait), who, gap})
+	}
+	return got, gap
+}
+
+// pathOf returns the path of a request at the API server, without an access proxy's prefix.
+func (a attempt) pathOf(req *http.Request) string { return strings.TrimPrefix(req.URL.Path, a.prefix) }
 
 func answerOfAPI(a attempt, who string, got *answer, path string) (*collectors.Reply, *collectors.Gap) {
 	reply, gap := judge(who, a.Verb, got)
@@ -139,14 +155,6 @@ func answerOfAPI(a attempt, who string, got *answer, path string) (*collectors.R
 		reply.Body = &podLog{ReadCloser: reply.Body}
 	}
 	return reply, nil
-}
-
-func retryAfter(h http.Header) time.Duration {
-	n, err := strconv.Atoi(h.Get("Retry-After"))
-	if err != nil || n < 0 {
-		n = 1
-	}
-	return min(time.Duration(n)*time.Second, maxRetryAfter)
 }
 
 // pause waits, unless the run is stopped.

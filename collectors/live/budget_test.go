@@ -166,11 +166,3 @@ func TestAServerThatAnswersSlowlyIsSpared(t *testing.T) {
 		t.Error("a server that took more than half of its time is asked as before")
 	}
 }
-
-func TestAThrottledRequestWaitsAsLongAsItIsTold(t *testing.T) {
-	for text, want := range map[string]time.Duration{"": time.Second, "0": 0, "1": time.Second, "2": 2 * time.Second, "3600": maxRetryAfter, "-1": time.Second, "soon": time.Second} {
-		if got := retryAfter(http.Header{"Retry-After": {text}}); got != want {
-			t.Errorf("Retry-After %q: got %v, want %v", text, got, want)
-		}
-	}
-}

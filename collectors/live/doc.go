@@ -29,6 +29,8 @@
 //
 //   - A reverse proxy, known by a path in the server's URL or by Teleport's TLS server name: no connection, or a 5xx
 //     response without the API server's Audit-Id header.
+//   - Anything that answers in an API server's place (foreign.go): a response below 500 that has neither Audit-Id nor
+//     a body that an API server would send.
 //   - A forward proxy: no connection to it, or a rejected CONNECT.
 //   - A tunnel, known by a loopback address with a TLS server name or a credential plugin on a machine that is no node:
 //     a refused connection.

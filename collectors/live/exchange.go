@@ -43,12 +43,19 @@ func (a *answer) reply(from string) *collectors.Reply {
 // The address is whose failures are remembered; way is what gaps call the
 // request. Closing the answer's body ends the exchange.
 func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTripper, req *http.Request, a attempt) (*answer, *collectors.Gap) {
+	if gap := s.refusals.pending(way, addr, a.pathOf(req), time.Now()); gap != nil {
+		return nil, gap
+	}
 	if f, dead := s.breaker.isDead(addr, serviceOf(a)); dead {
 		return nil, f.gap(way)
 	}
 	release, err := s.turn(ctx, addr, a.Request)
 	if err != nil {
 		return nil, noTurn(ctx, err).gap(way)
+	}
+	if gap := s.refusals.pending(way, addr, a.pathOf(req), time.Now()); gap != nil { // it came while this request waited
+		release()
+		return nil, gap
 	}
 	if f, dead := s.breaker.refuses(addr, serviceOf(a)); dead { // meanwhile
 		release()

@@ -56,7 +56,7 @@ func (s *Source) currentMetricsToken(ctx context.Context, a attempt, k *kube) (s
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Accept", "application/json")
-	got, gap := s.exchange(ctx, who, k.breakerKey(), k.rt, req, a)
+	got, gap := s.exchangeWithAPI(ctx, who, k.breakerKey(), k.rt, req, k.routed(a))
 	if gap != nil {
 		return "", gap
 	}

@@ -1,7 +1,7 @@
 package live
 
 import (
-	"net/http"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/access"
@@ -22,6 +22,15 @@ func (k *kube) path() access.Path {
 	return access.Path{Server: g.Server, TLSServerName: g.TLSServerName, ForwardProxy: g.ForwardProxy, LocalPort: g.LocalPort, Tunnel: g.Tunnel}
 }
 
+// routed returns an attempt at the kubeconfig's server, with the access proxy that this names.
+func (k *kube) routed(a attempt) attempt {
+	a.prefix = strings.TrimSuffix(k.base.Path, "/")
+	if path := k.path(); path.Proxy() != access.NoProxy {
+		a.accessProxy = path.Intermediary()
+	}
+	return a
+}
+
 // attributeToPath is [access.Path.Attribute]. It reads no kubeconfig for a request that needs none.
 func (s *Source) attributeToPath(g *collectors.Gap) *collectors.Gap {
 	if scheme := g.Scheme(); scheme != "kube" && scheme != "pod+https" {
@@ -32,10 +41,4 @@ func (s *Source) attributeToPath(g *collectors.Gap) *collectors.Gap {
 		return g
 	}
 	return k.path().Attribute(g)
-}
-
-// isGatewayError reports whether a server error is a proxy's own. The body cannot tell, because proxies imitate a Status.
-// An API server sets Audit-Id on every response. Source: k8s.io/apiserver, WithAuditInit in pkg/server/config.go.
-func isGatewayError(got *answer) bool {
-	return got.StatusCode >= http.StatusInternalServerError && got.Header.Get("Audit-Id") == ""
 }

@@ -79,7 +79,7 @@ func (s *Source) review(ctx context.Context, a attempt, u *url.URL) (*collectors
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Accept", "application/json")
 	who := fmt.Sprintf("%s at %s", path, k.addr)
-	got, gap := s.exchange(ctx, who, k.breakerKey(), k.rt, req, a)
+	got, gap := s.exchangeWithAPI(ctx, who, k.breakerKey(), k.rt, req, k.routed(a))
 	if gap != nil {
 		return nil, gap
 	}

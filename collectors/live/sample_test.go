@@ -60,6 +60,7 @@ func TestAFailedWatchIsAGap(t *testing.T) {
 	for status, want := range map[int]string{http.StatusForbidden: "--verb=list,watch --resource=jobs.batch", http.StatusOK: "ended after"} {
 		s := samplingSource(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.FormValue("watch") != "" {
+				w.Header().Set("Audit-Id", "1")
 				w.WriteHeader(status)
 				return
 			}

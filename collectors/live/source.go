@@ -17,6 +17,7 @@ type Source struct {
 	limit      *limiter
 	breaker    *breaker
 	busy       busyServers
+	refusals   refusals
 	looks      *looks
 	transports *transports
 	tunnels    *tunnels
@@ -106,8 +107,8 @@ type attempt struct {
 	connect time.Duration // how much of that a connection may take
 	proxy   string        // host:port of the forward proxy; empty without one
 
-	prefix         string // of the path of the kubeconfig's server, such as /k8s/clusters/c-1
-	viaAccessProxy bool   // the server is an access proxy
+	prefix      string // of the path of the kubeconfig's server, such as /k8s/clusters/c-1
+	accessProxy string // names that server, if it is an access proxy
 
 	accept string        // replaces the Accept header of the verb
 	stream time.Duration // how long a watch stays open

@@ -143,6 +143,7 @@ func newServer(t *testing.T, cert tls.Certificate, h http.HandlerFunc) *server {
 	s := &server{}
 	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.requests.Add(1)
+		w.Header().Set("Audit-Id", "1") // as an API server does
 		if r.Header.Get("Authorization") != "" {
 			s.tokens.Add(1)
 		}

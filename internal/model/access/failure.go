@@ -16,6 +16,7 @@ const (
 	NoKubeconfig Kind = iota
 	LoginFailed
 	Unreachable
+	NotAPIServer
 )
 
 // A Failure is why a command could not use the cluster.
@@ -52,6 +53,10 @@ func failedLogin(server string, gap *collectors.Gap) *Failure {
 func unreachable(server string, gap *collectors.Gap) *Failure {
 	hint := cmp.Or(gap.Remedy, "check the address and your network") + "\nto find the cause, run: ktriage doctor"
 	return &Failure{Unreachable, "cannot reach the API server at " + server + "\n" + reasonOf(gap), hint}
+}
+
+func notAPIServer(server string, gap *collectors.Gap) *Failure {
+	return &Failure{NotAPIServer, "cannot reach the API server at " + server + "\n" + gap.Detail, gap.Remedy}
 }
 
 // reasonOf leaves out the request with which a gap's detail starts, since that differs between commands.

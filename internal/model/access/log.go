@@ -1,5 +1,5 @@
 // Package access decides whether a command could use the cluster at all, and says why not: there is no kubeconfig,
-// the login failed, or the API server is unreachable. It observes the requests that the command sends anyway.
+// the login failed, the API server is unreachable, or something else answers in its place. It observes the requests that the command sends anyway.
 package access
 
 import (
@@ -19,7 +19,7 @@ type Log struct {
 	responded bool // the API server did, if only to a request that needs no login
 	dismissed bool
 
-	kubeconfig, login, connection *Failure // the first of each kind
+	kubeconfig, login, foreign, connection *Failure // the first of each kind
 }
 
 func (l *Log) locked(do func()) {
@@ -46,11 +46,13 @@ func (l *Log) UnusableKubeconfig(gap *collectors.Gap) {
 // Dismiss records that the command has a result of its own, such as data from a node. There is no failure from then on.
 func (l *Log) Dismiss() { l.locked(func() { l.dismissed = true }) }
 
+// UnknownPathText is the body of an API server's 404 for a path that it does not serve. Most servers in Go send the same, so it proves nothing.
+const UnknownPathText = "404 page not found"
+
 // Observe records the outcome of a request. The gap is nil for a success.
 func (l *Log) Observe(verb collectors.Verb, requestURL string, gap *collectors.Gap) {
 	u, err := url.Parse(requestURL)
-	sendsNoCredentials := verb == collectors.Greet || verb == collectors.Ping
-	if err != nil || sendsNoCredentials {
+	if err != nil || sendsNoCredentials(verb) {
 		return
 	}
 	l.locked(func() {
@@ -60,8 +62,11 @@ func (l *Log) Observe(verb collectors.Verb, requestURL string, gap *collectors.G
 		case u.Scheme != "kube":
 		case gap != nil && (gap.Reason == collectors.Unauthorized || gap.Hop == collectors.HopCredentials):
 			l.login = cmp.Or(l.login, failedLogin(l.server, gap))
-		case gap.TargetFailed(), gap != nil && gap.Hop == collectors.HopProxy:
+		case gap != nil && gap.Kind == collectors.ForeignResponse:
+			l.foreign = cmp.Or(l.foreign, notAPIServer(l.server, gap))
+		case gap.TargetFailed(), gap != nil && (gap.Hop == collectors.HopProxy || gap.Kind == collectors.GatewayError):
 			l.connection = cmp.Or(l.connection, unreachable(l.server, gap))
+		case gap != nil && gap.Message == UnknownPathText:
 		case gap == nil || gap.HTTPStatus != 0:
 			l.responded, l.dismissed = true, l.dismissed || !isPublic(u.Path)
 		}
@@ -80,9 +85,9 @@ func (l *Log) Failure() (failure *Failure) {
 		switch {
 		case l.dismissed:
 		case l.responded:
-			failure = l.login
+			failure = cmp.Or(l.login, l.foreign)
 		default:
-			failure = cmp.Or(l.kubeconfig, l.login, l.connection)
+			failure = cmp.Or(l.kubeconfig, l.login, l.foreign, l.connection)
 		}
 	})
 	return failure
