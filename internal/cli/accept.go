@@ -110,6 +110,9 @@ func (a *app) runAccept(ctx context.Context, f *acceptFlags, name string) error 
 	if a.lacksAccess() {
 		return a.failure
 	}
+	if rep.ReachedNothing() && len(rep.Problems) == 0 {
+		return run.ErrUnreached
+	}
 	if name == "" {
 		fmt.Fprint(a.Stdout, a.Rename(acceptanceList(a.screen(), rep)))
 		return exitIfCritical(rep.Status)

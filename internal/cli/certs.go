@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -25,8 +26,8 @@ certificates available to this run. On a control-plane node or with --ssh, the
 certificate files are included. Unreadable certificates are listed with the
 reason.
 
-Exit codes: 0, or 3 if no certificate could be read. To fail on expiry, use
-ktriage doctor.`,
+Exit codes: 0, or 3 if no certificate could be read or no component answered.
+To fail on expiry, use ktriage doctor.`,
 		Example: `  ktriage certs
   ktriage certs -o json | jq '.certificates[] | select(.daysLeft < 30)'
   ktriage certs --ssh
@@ -55,6 +56,9 @@ ktriage doctor.`,
 			}
 			if len(doc.Rows) == 0 {
 				return usererr.Hint(fmt.Errorf("no certificate could be read"), "see the list for the reasons")
+			}
+			if doc.IsUnreached {
+				return run.ErrUnreached
 			}
 			return nil
 		},

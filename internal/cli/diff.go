@@ -22,7 +22,8 @@ could not be checked again is reported as unseen, not as gone. A report can be -
 for standard input.
 
 Exit codes count only what is new, worse or unseen: 0 nothing, 1 warning, 2
-critical, 3 unseen, 64 usage error. Precedence: critical, unseen, warning.`,
+critical, 3 unseen, 64 usage error. Precedence: critical, unseen, warning.
+If the later run reached no component, the exit code is 3 with any --fail-on.`,
 		Example: `  ktriage diff monday.json tuesday.json
   ktriage doctor -o json | ktriage diff before.json - -o json`,
 		Args: cobra.ArbitraryArgs,
@@ -61,7 +62,7 @@ critical, 3 unseen, 64 usage error. Precedence: critical, unseen, warning.`,
 			if err := out.write(a, c, func(bool) string { return render.Changes(c, look.options(a)) }); err != nil {
 				return err
 			}
-			return exitFor(c.Status, bar)
+			return exitAfterRun(c.Status, bar, to.ReachedNothing())
 		},
 	}
 	files.add(cmd.Flags())

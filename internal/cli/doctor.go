@@ -60,7 +60,8 @@ runs say what has changed since, and put new problems before the ones it had.
 warning), no-go (critical) or unknown.
 
 Exit codes: 0 ok, 1 warning, 2 critical, 3 unknown, 64 usage error. Precedence:
-critical, unknown, warning, ok.`,
+critical, unknown, warning, ok. A run that reached no component, and found no
+outage, exits with 3 whatever --fail-on says.`,
 		Example: `  ktriage doctor
   ktriage doctor deploy/cart -n shop
   ktriage doctor --context prod -o json

@@ -110,11 +110,17 @@ func quietIfShown(err error) error {
 	return err
 }
 
-func doctorExit(o run.Outcome, bar int) error {
-	if o.NoData && bar != bars["never"] {
+// exitAfterRun is exitFor, except that no --fail-on passes a run that could not check its cluster.
+func exitAfterRun(s checks.Status, bar int, isUnchecked bool) error {
+	err := exitFor(s, bar)
+	if isUnchecked && exitCodeOf(err) != ExitCritical {
 		return exitCode(ExitUnknown)
 	}
-	return exitFor(o.Status, bar)
+	return err
+}
+
+func doctorExit(o run.Outcome, bar int) error {
+	return exitAfterRun(o.Status, bar, o.Report.ReachedNothing() || (o.NoData && bar != bars["never"]))
 }
 
 // withExitCode gives the error of a command that changes a cluster its exit code.

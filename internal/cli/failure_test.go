@@ -75,50 +75,50 @@ func rejectingServer(t *testing.T) *httptest.Server {
 	return server
 }
 
-// clusterCommands have their exit codes without a kubeconfig, after a failed login, and with an unreachable server.
+// clusterCommands have their exit codes without a kubeconfig, after a failed login, with an unreachable server, and behind a login page.
 var clusterCommands = []struct {
 	line      string
-	codes     [3]int
+	codes     [4]int
 	diagnoses bool // an unreachable server is its result
 	prints    bool // it may have output in spite of the error
 	warns     bool // the failure is a warning whatever the exit code; otherwise only with exit code 0
 }{
-	{line: "doctor --window 1s", codes: [3]int{3, 3, 2}, diagnoses: true},
-	{line: "doctor --window 1s -o json", codes: [3]int{3, 3, 2}, diagnoses: true, prints: true},
-	{line: "capture --window 1s -o DIR/c.tar.gz", codes: [3]int{3, 3, 0}, diagnoses: true, warns: true},
-	{line: "report --window 1s --dir DIR", codes: [3]int{3, 3, 2}, diagnoses: true, prints: true, warns: true},
-	{line: "watch --window 1s --dir DIR", codes: [3]int{3, 3, 2}, diagnoses: true, warns: true},
+	{line: "doctor --window 1s", codes: [4]int{3, 3, 2, 3}, diagnoses: true},
+	{line: "doctor --window 1s -o json", codes: [4]int{3, 3, 2, 3}, diagnoses: true, prints: true},
+	{line: "capture --window 1s -o DIR/c.tar.gz", codes: [4]int{3, 3, 0, 3}, diagnoses: true, warns: true},
+	{line: "report --window 1s --dir DIR", codes: [4]int{3, 3, 2, 3}, diagnoses: true, prints: true, warns: true},
+	{line: "watch --window 1s --dir DIR", codes: [4]int{3, 3, 2, 3}, diagnoses: true, warns: true},
 	{line: "serve --window 1s --listen 127.0.0.1:0", diagnoses: true},
-	{line: "accept --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "fix", codes: [3]int{3, 3, 2}, diagnoses: true},
-	{line: "vitals --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "top --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "load --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "pending", codes: [3]int{3, 3, 3}},
-	{line: "pending -o json", codes: [3]int{3, 3, 3}, prints: true},
-	{line: "pending shop/web", codes: [3]int{3, 3, 3}},
-	{line: "certs", codes: [3]int{3, 0, 3}, prints: true},
-	{line: "permissions --check", codes: [3]int{3, 3, 3}},
-	{line: "etcd status", codes: [3]int{3, 3, 3}},
-	{line: "etcd top --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "etcd perf --window 1s", codes: [3]int{3, 3, 3}},
-	{line: "etcd perf --window 1s --load s", codes: [3]int{3, 3, 3}},
-	{line: "plan etcd-defrag", codes: [3]int{4, 4, 4}},
-	{line: "fix events-prune", codes: [3]int{4, 4, 4}},
-	{line: "apply DIR/plan.json", codes: [3]int{4, 4, 4}},
-	{line: "fix object node/a --set spec.unschedulable=false", codes: [3]int{4, 4, 4}},
-	{line: "fix revert", codes: [3]int{4, 4, 4}},
-	{line: "fix nodes a b --remove spec.unschedulable", codes: [3]int{4, 4, 4}},
-	{line: "fix restart-workload deployment/web", codes: [3]int{4, 4, 4}},
-	{line: "fix evict web-1", codes: [3]int{4, 4, 4}},
-	{line: "fix prune jobs --prefix a", codes: [3]int{4, 4, 4}},
-	{line: "fix helm-history", codes: [3]int{4, 4, 4}},
-	{line: "fix retry-workloads", codes: [3]int{4, 4, 4}},
-	{line: "fix kubelet-certificate", codes: [3]int{4, 4, 4}},
-	{line: "fix ca-bundle guard -n shop", codes: [3]int{4, 4, 4}},
-	{line: "fix finalizers example.com/cleanup -n shop", codes: [3]int{4, 4, 4}},
-	{line: "fix rbac-defaults", codes: [3]int{4, 4, 4}},
-	{line: "fix throttle app --verbs list --resource pods", codes: [3]int{4, 4, 4}},
+	{line: "accept --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "fix", codes: [4]int{3, 3, 2, 3}, diagnoses: true},
+	{line: "vitals --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "top --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "load --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "pending", codes: [4]int{3, 3, 3, 3}},
+	{line: "pending -o json", codes: [4]int{3, 3, 3, 3}, prints: true},
+	{line: "pending shop/web", codes: [4]int{3, 3, 3, 3}},
+	{line: "certs", codes: [4]int{3, 0, 3, 3}, prints: true},
+	{line: "permissions --check", codes: [4]int{3, 3, 3, 3}},
+	{line: "etcd status", codes: [4]int{3, 3, 3, 3}},
+	{line: "etcd top --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "etcd perf --window 1s", codes: [4]int{3, 3, 3, 3}},
+	{line: "etcd perf --window 1s --load s", codes: [4]int{3, 3, 3, 3}},
+	{line: "plan etcd-defrag", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix events-prune", codes: [4]int{4, 4, 4, 4}},
+	{line: "apply DIR/plan.json", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix object node/a --set spec.unschedulable=false", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix revert", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix nodes a b --remove spec.unschedulable", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix restart-workload deployment/web", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix evict web-1", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix prune jobs --prefix a", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix helm-history", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix retry-workloads", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix kubelet-certificate", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix ca-bundle guard -n shop", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix finalizers example.com/cleanup -n shop", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix rbac-defaults", codes: [4]int{4, 4, 4, 4}},
+	{line: "fix throttle app --verbs list --resource pods", codes: [4]int{4, 4, 4, 4}},
 }
 
 func TestEveryCommandFailsAlike(t *testing.T) {
@@ -127,6 +127,7 @@ func TestEveryCommandFailsAlike(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	up, down := rejectingServer(t), rejectingServer(t)
 	down.Close()
+	proxy := impostor(t, http.StatusOK, "text/html", loginPage)
 	asWarning := strings.NewReplacer("Error: ", "Warning: ", "\n       ", "\n         ")
 	cannotLogIn := "Error: cannot log in to the API server at " + up.URL + "\n       "
 	for _, failure := range []struct {
@@ -134,6 +135,8 @@ func TestEveryCommandFailsAlike(t *testing.T) {
 		server, user, want string
 	}{
 		{access.Unreachable, down.URL, "token: x", "Error: cannot reach the API server at " + down.URL + "\n       connection refused\nHint: check the address"},
+		{access.NotAPIServer, proxy.URL, "token: x", "Error: cannot reach the API server at " + proxy.URL + "\n       something at " + proxy.Listener.Addr().String() +
+			" answered with an HTML page and status 200, probably a proxy's login page\nHint: log in to the proxy again"},
 		{access.NoKubeconfig, "", "", "Error: no kubeconfig found in " + missing + "\nHint: pass --kubeconfig FILE, or try the demo: ktriage doctor --from demo\n"},
 		{access.LoginFailed, up.URL, "token: expired", cannotLogIn + "it rejects the kubeconfig's credentials (401 Unauthorized)\nHint: log in again"},
 		{access.LoginFailed, up.URL, "token: x", cannotLogIn + "it treats this client as system:anonymous\nHint: log in again"},

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -54,6 +55,8 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 		verdict, err = loop.Guide(cmd.Context())
 	}
 	switch {
+	case verdict == "" && (a.failure != nil || loop.ReachedNothing()):
+		return coded{cmp.Or(err, run.ErrUnreached), ExitUnknown}
 	case err != nil:
 		return withExitCode(err)
 	case verdict == proof.NotFixed, verdict == proof.Improved:

@@ -86,7 +86,7 @@ func (a *app) fleet(ctx context.Context, flags *pflag.FlagSet, f *fleetFlags, ou
 	if err := cmp.Or(broken, err); err != nil {
 		return err
 	}
-	return exitFor(doc.Status, bar)
+	return exitAfterRun(doc.Status, bar, doc.HasUnreached())
 }
 
 // given is a flag as it was given.

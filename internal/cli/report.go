@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -98,10 +97,7 @@ With --fail-on never, a problem does not change the exit code.`,
 			if !sent.Delivered {
 				return exitCode(ExitNotDelivered)
 			}
-			if rep.IsBlind() {
-				return cmp.Or(exitFor(rep.Status, bar), error(exitCode(ExitUnknown)))
-			}
-			return exitFor(rep.Status, bar)
+			return exitAfterRun(rep.Status, bar, rep.IsBlind())
 		},
 	}
 	f.add(cmd.Flags(), true)

@@ -48,6 +48,7 @@ func (api *throttlingAPI) locked(f func()) {
 }
 
 func (api *throttlingAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Audit-Id", "1")
 	if api.answer != nil && strings.Contains(r.URL.Path, "/ops/configmaps") {
 		api.answer(w, r)
 		return

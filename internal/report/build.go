@@ -39,6 +39,8 @@ type Run struct {
 	Source  string // "live", or the recording's name
 	// Remembered says that the window is one of Prometheus.
 	Remembered bool
+	// FromFiles says that the source is logs or other files, and no cluster was asked.
+	FromFiles  bool
 	Duration   time.Duration
 	Cost       collectors.Cost
 	Snapshot   *collectors.Snapshot
@@ -166,6 +168,9 @@ func New(r Run) *Report {
 	}
 	read := newLedger(r)
 	rep.Sources = read.sources(r)
+	if rep.ReachedNothing() {
+		rep.Status = checks.Unknown
+	}
 	rep.Findings = slices.Grow(rep.Findings, len(r.Findings))
 	for i, f := range r.Findings {
 		if recalled[f.Check] && superseded(f, r.Findings, d) {

@@ -107,7 +107,7 @@ func (r *Report) Record() *healthy.Record {
 // Functioning reports whether reads were seen to work and no function failed.
 func (r *Report) Functioning() bool {
 	reads := slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.Name == function.Read && f.State != function.Unknown })
-	return reads && !slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.State == function.Fails })
+	return reads && !r.Sources.Unreached && !slices.ContainsFunc(r.Functions, func(f function.Status) bool { return f.State == function.Fails })
 }
 
 // faulty reports whether a problem is critical, or a setting of the cluster is at fault.

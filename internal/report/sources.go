@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/model/access"
 )
 
 // Sources say what a run could not read, so that a comparison does not take missing data for a repair.
@@ -20,8 +21,10 @@ type Sources struct {
 	Skipped []collectors.SourceName `json:"skipped,omitempty"`
 	// Incomplete are the checks that need a source whose request failed.
 	Incomplete []checks.ID `json:"incomplete,omitempty"`
-	// NoAccess is the error of the API server, if the run tried to list objects and got no list at all.
+	// NoAccess is the error of the API server, if the run tried to list objects and got no list at all, or if it is Unreached.
 	NoAccess *collectors.Gap `json:"noAccess,omitempty"`
+	// Unreached is set if no component and no node gave any data.
+	Unreached bool `json:"unreached,omitempty"`
 }
 
 // ReadFrom are the sources that answered for a finding.
@@ -128,6 +131,12 @@ func (l ledger) sources(r Run) Sources {
 	if i := slices.IndexFunc(lists, hasFailed); i >= 0 && !slices.ContainsFunc(lists, hasAnswered) {
 		s.NoAccess = lists[i].Gap
 	}
+	if why := access.Unreached(append(r.views(), r.Snapshot)...); why != nil && !r.FromFiles {
+		s.Unreached = true
+		if s.NoAccess == nil || why.Kind == collectors.ForeignResponse {
+			s.NoAccess = why
+		}
+	}
 	return s
 }
 
@@ -138,6 +147,10 @@ func hasPrefix(name collectors.SourceName, prefixes ...string) bool {
 func hasFailed(read collectors.Read) bool {
 	return read.Gap != nil && read.Gap.Reason != collectors.OutOfScope && read.Gap.Reason != collectors.NotAsked
 }
+
+// ReachedNothing reports whether the run got no data from any component, and has not found an outage that explains it.
+// Such a run is unknown, and passes no --fail-on.
+func (r *Report) ReachedNothing() bool { return r.Sources.Unreached && r.Status != checks.Critical }
 
 // IsBlind reports whether the run could not list any object, as with an expired token. An outage that the run has found does not count.
 func (r *Report) IsBlind() bool {

@@ -97,7 +97,7 @@ func ForUpgrade(diagnosis *Report, r Run, a upgrade.Assessment) *Report {
 	slices.SortStableFunc(counted, func(x, y *upgrade.Item) int { return cmp.Or(y.Status.Severity()-x.Status.Severity(), x.Hop-y.Hop) })
 	rep.Status = checks.Worst(all)
 	incomplete := rep.Input != nil && rep.Input.Incomplete
-	if incomplete && rep.Status != checks.Critical {
+	if (incomplete || rep.Sources.Unreached) && rep.Status != checks.Critical {
 		rep.Status = checks.Unknown
 	}
 	u := &Upgrade{Result: readiness(rep.Status == checks.Critical, rep.Status == checks.Unknown)}

@@ -12,6 +12,9 @@ import (
 // ErrNoMetrics is the error of a command that shows metrics and got none.
 var ErrNoMetrics = usererr.Hint(errors.New("no metric could be read"), "to see why, run: ktriage doctor")
 
+// ErrUnreached is the error of a command that has nothing to show, because no component gave any data.
+var ErrUnreached = usererr.Hint(errors.New("no component of the cluster could be reached"), "to see why, run: ktriage doctor")
+
 // PreferDiagnosis lets a report take the place of a failure to access the cluster, if it says more. That holds for
 // any problem, such as an expired client certificate, and for an unreachable API server.
 func (env *Env) PreferDiagnosis(rep *report.Report) {

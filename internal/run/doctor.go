@@ -202,7 +202,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	out := Outcome{Report: rep, Status: rep.Status, NoData: o.Meta == nil && SawNothing(rep), reverts: reverts}
 	out.beganInStall = o.Live != nil && o.Live.Resumed() && lostLists(rep)
 	switch {
-	case rep.Upgrade != nil: // --fail-on critical must not pass a cluster that was never reached
+	case rep.Upgrade != nil: // --fail-on critical must not pass a cluster whose version is unknown
 		out.NoData = o.Meta == nil && rep.Upgrade.From == "" && rep.Status == checks.Unknown
 	case baseline != nil:
 		rep.Changes = diff.Compare(baseline, rep)

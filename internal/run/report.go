@@ -191,7 +191,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 // ReportOf returns the input of the report on a result.
 func (env *Env) ReportOf(o *Origin, r Result, took time.Duration, cost collectors.Cost) report.Run {
 	return report.Run{
-		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection,
+		Version: env.Version, Source: o.Name, Duration: took, Cost: cost, Connection: env.Connection, FromFiles: o.files != nil && !o.files.withCapture,
 		Snapshot: r.Snapshot, Checks: r.Checks, Findings: r.Findings, Dropped: r.Dropped, Diagnosis: r.Diagnosis,
 		Suppressed: r.Suppressed, Suppressions: r.Suppressions, Acceptances: env.Config.Acceptances(),
 		Off: env.Config.Disabled(r.Checks), Own: env.Config.OwnIDs(),
@@ -222,8 +222,8 @@ var (
 	ErrBlind    = errors.New("the cluster cannot be checked")
 )
 
-// SawNothing reports whether no check could be evaluated. Such a run does not
-// pass --fail-on critical.
+// SawNothing reports whether no component was reached, or no check could be evaluated.
+// Such a run does not pass --fail-on critical.
 func SawNothing(rep *report.Report) bool {
-	return rep.Status == checks.Unknown && rep.Totals.OK+rep.Totals.Warning == 0
+	return rep.ReachedNothing() || (rep.Status == checks.Unknown && rep.Totals.OK+rep.Totals.Warning == 0)
 }

@@ -209,10 +209,14 @@ func quietHeadline(r *report.Report) string {
 	switch {
 	case r.Input != nil && r.Input.Incomplete:
 		return headline + ", but the input was not read to its end"
+	case foreignResponse(r) != nil:
+		return "The cluster was not checked, because something other than its API server answered"
 	case brokenPath(r) != "":
 		return "The API server was not checked, because " + brokenPath(r) + " failed"
 	case isLoginRejected(r):
 		return "The cluster was not checked, because the kubeconfig's credentials were rejected"
+	case r.ReachedNothing() && n.OK+n.Info > 0:
+		return "The cluster was not checked, because no component gave any data"
 	case n.OK+n.Info == 0 && n.Suppressed > 0:
 		return "Nothing was checked, apart from what is suppressed"
 	case n.OK+n.Info == 0:

@@ -34,6 +34,14 @@ func brokenPath(r *report.Report) string {
 	return broken
 }
 
+// foreignResponse returns what answered in the API server's place, if the run reached nothing else. Otherwise it returns nil.
+func foreignResponse(r *report.Report) *collectors.Gap {
+	if g := r.Sources.NoAccess; r.ReachedNothing() && g != nil && g.Kind == collectors.ForeignResponse {
+		return g
+	}
+	return nil
+}
+
 // isLoginRejected reports whether a rejected credential is why nothing is known about any function.
 func isLoginRejected(r *report.Report) bool {
 	isRejected := func(f report.Finding) bool {

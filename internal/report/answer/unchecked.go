@@ -22,6 +22,11 @@ var reasons = map[collectors.Reason]string{
 // unknown says what could not be checked, and what would help. By default there is one line for each reason.
 func (w writer) unknown() {
 	r := w.r
+	if g := foreignResponse(r); g != nil && w.depth == Brief { // every other gap follows from it
+		w.say(Unknown, g.Detail)
+		w.add(Unknown, OfHint(g.Remedy))
+		return
+	}
 	var groups [][]report.Lack
 	for _, lack := range r.Lacks() {
 		isNotInFiles := r.FromFiles() && (lack.Reason == collectors.NotAsked || lack.Reason == collectors.Absent)
@@ -110,7 +115,7 @@ var activities = map[function.Function]string{function.Schedule: "the placing of
 
 // untested qualifies a report without a problem: it names what was not seen at work.
 func (w writer) untested() {
-	if len(w.r.Problems) > 0 || w.r.Totals.OK == 0 || brokenPath(w.r) != "" {
+	if len(w.r.Problems) > 0 || w.r.Totals.OK == 0 || brokenPath(w.r) != "" || w.r.ReachedNothing() {
 		return
 	}
 	var idle []string

@@ -272,7 +272,7 @@ func status(to *report.Report, cs []report.Change) checks.Status {
 		explained[keyOf(f)] = f.Explained
 	}
 	worst := checks.OK
-	if len(to.Findings) == 0 {
+	if len(to.Findings) == 0 || to.ReachedNothing() {
 		worst = checks.Unknown
 	}
 	for _, c := range cs {

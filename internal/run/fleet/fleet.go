@@ -134,6 +134,11 @@ func (o Options) Run(c *console.Console, names []string, doctor Doctor) (*Fleet,
 	return &doc, nil
 }
 
+// HasUnreached reports whether any of the clusters could not be reached.
+func (f *Fleet) HasUnreached() bool {
+	return slices.ContainsFunc(f.Clusters, func(m Member) bool { return m.Report == nil || m.Report.ReachedNothing() })
+}
+
 func diagnose(name string, doctor Doctor) Member {
 	var out, errs bytes.Buffer
 	doctor(name, &out, &errs)

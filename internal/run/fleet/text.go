@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/view/part"
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -72,6 +73,8 @@ func (m *Member) firstProblem() string {
 		return fmt.Sprintf("%s (and %s)", r.Problems[0].Headline(), checks.Count(len(r.Problems)-1, "more problem"))
 	case len(r.Problems) == 1:
 		return r.Problems[0].Headline()
+	case r.ReachedNothing() && r.Sources.NoAccess != nil && r.Sources.NoAccess.Kind == collectors.ForeignResponse:
+		return r.Sources.NoAccess.Detail
 	case r.Cluster.Mode == "nothing":
 		return "nothing answers" + m.why()
 	case r.Status == checks.Unknown:
