@@ -40,7 +40,7 @@ func TestFixOnATerminal(t *testing.T) {
 	ended := p.starts(time.Now, args...)
 	p.sees("CRITICAL", "Cause", "+    - --kubeconfig", "Plan", "Continue? [y/N]")
 	p.presses("\nn\n")
-	if code := <-ended; code != ExitCritical || read() != broken {
+	if code := <-ended; code != ExitRefused || read() != broken {
 		t.Fatalf("got exit code %v after no, and\n%s", code, read())
 	}
 
