@@ -55,29 +55,12 @@ func describeAPIPath(path string) string {
 // requestURL matches the URLs that describeURL knows, without the punctuation after them.
 var requestURL = lazyregexp.New(`\b(kube|apiserver|etcd|tls|dns|pod\+[a-z]+):/([^\s"]*[^\s":;,])?`)
 
-// oldWords pairs the texts that captures of earlier releases hold with those of today.
-var oldWords = [][2]string{
-	{"connection refused: nothing listens there", "connection refused"},
-	{": the host is down or packets are dropped", " (the host is down or packets are dropped)"},
-	{"connected, but TLS was not agreed on within", "the TLS handshake timed out after"},
-	{"no route to it", "no route to host"},
-	{"no credentials could be had", "cannot get credentials"},
-	{"the window was over before it was its turn: what was asked before it took too long", NoTurn},
-}
-
-func rewordOld(detail string) string {
-	for _, w := range oldWords {
-		detail = strings.ReplaceAll(detail, w[0], w[1])
-	}
-	return detail
-}
-
 // inWords returns g with the URLs of requests described in its detail. A capture keeps the gap as the source gave it.
 func (g *Gap) inWords() *Gap {
 	if g == nil {
 		return nil
 	}
 	described := *g
-	described.Detail = requestURL().ReplaceAllStringFunc(rewordOld(g.Detail), describeURL)
+	described.Detail = requestURL().ReplaceAllStringFunc(g.Detail, describeURL)
 	return &described
 }

@@ -29,7 +29,7 @@ gap: timeout: connected, but no answer within 5s
 	}
 	for n := 3; n <= 5; n++ {
 		for _, call := range []string{"member/list", "maintenance/status", "kv/range?key=health"} {
-			script += fmt.Sprintf("-- call etcd://10.0.0.1%d:2379/%s --\ngap: unreachable: connection refused: nothing listens there\n", n, call)
+			script += fmt.Sprintf("-- call etcd://10.0.0.1%d:2379/%s --\ngap: unreachable: connection refused\n", n, call)
 		}
 	}
 	return script

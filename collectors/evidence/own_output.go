@@ -18,12 +18,10 @@ var errOwnOutput = errors.New("it is ktriage's own output: pass a capture or the
 // ownStartSize is enough to recognise every format.
 const ownStartSize = 4 << 10
 
-// ownStarts match the start of each format, also as earlier releases wrote it. The JSON reader recognises reports and plans itself.
+// ownStarts match the start of each format. The JSON reader recognises reports and plans itself.
 var ownStarts = []func() *regexp.Regexp{
 	// A screen has a headline, and then labelled rows or the cluster's description.
 	lazyregexp.New(`^[A-Z][A-Z ]+  \S.*\n(?:  .*\n)*\n(?:[A-Z][a-z]+  +|Cluster |Node )\S`),
-	// Earlier releases began with that description.
-	lazyregexp.New(`^.* · .*(?:\n  .*)*(?: window| captured | from |node only)`),
 	// Markdown, HTML, YAML, JUnit, SARIF, Prometheus and GitHub's annotations.
 	lazyregexp.New(`^# [🔴🟡🟣🟢] (?:CRITICAL|WARNING|UNKNOWN|OK)\b.*\n(?s:.*)(?:ktriage|\n\*\*[A-Z][a-z]+\*\*\n|\nMore: )`),
 	lazyregexp.New(`^<!DOCTYPE html>(?s:.*), ktriage</title>`),

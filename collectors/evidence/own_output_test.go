@@ -12,8 +12,6 @@ func TestOwnOutputIsToldFromLogs(t *testing.T) {
 		isEvidence bool
 	}{
 		"a report with colour and progress": {"ktriage: read 1 file\r\n\x1b[32mOK\x1b[0m  No problems found\r\n\r\nNote      " + failure, false},
-		"the text of the first release":     {"prod · kubeadm v1.37.2 · apiserver 1/1\n  controllers 2/2 · 10s window\n\n" + failure, false},
-		"the text of a later release":       {"prod · kubeadm v1.34.3 · 1 node · captured 2026-01-01T00:00:00Z\nFAILS     read\n" + failure, false},
 		"a page as Markdown":                {"# etcd-log-corrupt\n\n## What it looks at\n" + failure, false},
 		"a restore runbook":                 {"# etcd restore runbook\n\n- Snapshot: a.db\n" + failure, false},
 		"a report in a ticket":              {"We got this:\n" + report, false},

@@ -27,7 +27,7 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
-// HealthyVariable, if false, does what --last-healthy=false does. Unlike a flag, a manifest can set it for an older image too.
+// HealthyVariable, if false, does what --last-healthy=false does. It holds for every command of a shell or a pod.
 const HealthyVariable = "KTRIAGE_LAST_HEALTHY"
 
 // Remembers reports whether runs use and keep a record of the last healthy one.
@@ -261,7 +261,7 @@ func (env *Env) remember(ctx context.Context, m recollection, j Job, rep *report
 		h.Record = next
 	}
 	if j.Memory == Keeps && next != m.last && m.file.dir != "" {
-		if err := cmp.Or(m.file.write(next, m.path), env.texts().keep(next, nodes, m.file.node)); err != nil && !j.Stored {
+		if err := cmp.Or(m.file.write(next, m.path), env.texts().keep(next, nodes)); err != nil && !j.Stored {
 			env.Note("this healthy run is not recorded: %v; set XDG_STATE_HOME to a writable directory, or %s=false", err, HealthyVariable)
 		}
 	}

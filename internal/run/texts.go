@@ -10,7 +10,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/filecopy"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
-	"github.com/ktriage/ktriage/internal/analysis/secretfree"
 	"github.com/ktriage/ktriage/internal/atomicfile"
 )
 
@@ -60,15 +59,14 @@ func (s textStore) filter(r *healthy.Record) *healthy.Record {
 const unlistedFor = 2 * healthy.Memory
 
 // keep stores the texts that a record lists, and removes those that no record has listed for long.
-// localNode is the node on which ktriage runs, if any.
-func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes, localNode string) (err error) {
+func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes) (err error) {
 	for _, p := range r.Setup.Parts {
 		if p.File.Digest == "" || s == "" {
 			continue
 		}
 		if _, isStored := s.read(p.File.Digest); isStored {
 			err = errors.Join(err, os.Chtimes(s.path(p.File.Digest), time.Time{}, r.At))
-		} else if text, ok := nodes.Text(p.File.Digest); ok && mayStore(p, text, localNode) {
+		} else if text, ok := nodes.Text(p.File.Digest); ok {
 			err = errors.Join(err, os.MkdirAll(string(s), 0o700), atomicfile.WriteFile(s.path(p.File.Digest), []byte(text)))
 		}
 	}
@@ -79,11 +77,6 @@ func (s textStore) keep(r *healthy.Record, nodes filecopy.Nodes, localNode strin
 		}
 	}
 	return err
-}
-
-// mayStore checks the file of another node again, because an older ktriage there sends every file in which it recognises no credential.
-func mayStore(p healthy.Part, text, localNode string) bool {
-	return p.Name == localNode || secretfree.File(host.FileType(p.File.Type), text)
 }
 
 // withoutReplacedFiles drops the earlier version of each file whose present content stays on its node. The record would

@@ -23,13 +23,13 @@ func TestARecordListsOnlyTheFilesThatAreStored(t *testing.T) {
 	}}}
 	var node filecopy.Node
 	node.Files.Texts = map[string]string{digest: text}
-	if err := store.keep(record, filecopy.Nodes{node}, ""); err != nil {
+	if err := store.keep(record, filecopy.Nodes{node}); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ := store.read(digest); got != text || len(store.filter(record).Setup.Parts) != 2 || len(record.Setup.Parts) != 3 {
 		t.Errorf("got the text %q and the parts %+v, want all but the unsent one", got, store.filter(record).Setup.Parts)
 	}
-	if err := store.keep(&healthy.Record{At: record.At.Add(2 * unlistedFor)}, nil, ""); err != nil {
+	if err := store.keep(&healthy.Record{At: record.At.Add(2 * unlistedFor)}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if left, _ := os.ReadDir(string(store)); len(left) != 0 {
@@ -52,23 +52,6 @@ func TestOnlyTheNearEndGetsTheContentOfFiles(t *testing.T) {
 		all, err := io.ReadAll(unpacked)
 		if hasText := bytes.Contains(all, []byte("a comment")); err != nil || hasText != forPeer || !bytes.Contains(all, []byte("kept")) {
 			t.Errorf("for the near end %t: the capture has the text %t, %v", forPeer, hasText, err)
-		}
-	}
-}
-
-func TestAFileThatMayHoldASecretIsStoredOnlyOnItsNode(t *testing.T) {
-	const text = "clusters: [{cluster: {server: 'https://audit.example/tulip'}}]\n"
-	file := healthy.File{Type: string(host.ComponentFile), Digest: host.TextDigest([]byte(text))}
-	record := &healthy.Record{At: time.Now(), Setup: healthy.Setup{Parts: []healthy.Part{{Name: "cp-1", File: file}}}}
-	var node filecopy.Node
-	node.Files.Texts = map[string]string{file.Digest: text}
-	for localNode, want := range map[string]bool{"cp-1": true, "cp-2": false, "": false} {
-		store := textStore(t.TempDir())
-		if err := store.keep(record, filecopy.Nodes{node}, localNode); err != nil {
-			t.Fatal(err)
-		}
-		if _, got := store.read(file.Digest); got != want {
-			t.Errorf("on %q: got stored %t, want %t", localNode, got, want)
 		}
 	}
 }

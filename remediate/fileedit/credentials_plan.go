@@ -106,7 +106,7 @@ func (c *credentialsEdit) planCA(file string, r pki.Request, all []pki.Credentia
 	}
 	var chains [][]*x509.Certificate
 	for _, leaf := range all {
-		// A request from an older ktriage names no users.
+		// A request in the journal of an older plan names no users.
 		isUser := slices.Contains(r.Users, leaf.Name) || (r.Users == nil && leaf.Reader != "")
 		if leaf.CAPath != file || !isUser {
 			continue

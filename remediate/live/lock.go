@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -176,10 +175,7 @@ func (l *Lock) takeFile(dir, cluster, holder string) error {
 		f.Close()
 		return &heldError{path, by}
 	}
-	l.file = f
-	if runtime.GOOS != "windows" { // older releases hold no file lock there, so the holder may be alive
-		l.dead = by
-	}
+	l.file, l.dead = f, by
 	if err := f.Truncate(0); err == nil {
 		f.WriteAt([]byte(holder+"\n"), 0) // for who finds it locked; the lock does not depend on it
 	}

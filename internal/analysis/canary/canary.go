@@ -103,7 +103,6 @@ var Probe = &collectors.Fact[Result]{
 			return r, fmt.Errorf("read the result of the probe: %w", err)
 		}
 		r.migrate()
-		r.reword()
 		return r, nil
 	},
 }

@@ -36,17 +36,3 @@ func waitedForInitContainer(detail string) bool {
 	}
 	return false
 }
-
-// formerTerms replaces the word that earlier versions recorded for the test objects.
-var formerTerms = strings.NewReplacer(
-	"the canary's cluster IP", "the cluster IP of ktriage's test Service",
-	"the canary's ", "ktriage's test ",
-	"the canary", "ktriage's test pod",
-)
-
-// reword gives the details of an older capture today's terms.
-func (r *Result) reword() {
-	for i, s := range r.Steps {
-		r.Steps[i].Detail = formerTerms.Replace(s.Detail)
-	}
-}

@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
-	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/vitals"
@@ -23,9 +22,7 @@ func KnownFacts() Known {
 	everyRun = append(everyRun, apiserver.RequestTime) // no check reads it, but every run has its metrics
 	shallow := withNeeds(everyRun)
 	out := Known{Deep: map[string]bool{}}
-	//lint:ignore SA1019 no check reads it, but existing rules may
-	retired := []collectors.Any{cluster.Excerpt}
-	for name, f := range withNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts(), retired)) {
+	for name, f := range withNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts())) {
 		if !Open(f) {
 			continue
 		}

@@ -18,7 +18,6 @@ import (
 )
 
 // StateVariable names the ConfigMap in which doctor and serve keep their last report.
-// It is not a flag, so that a manifest that sets it also works with an older image.
 const StateVariable = "KTRIAGE_STATE_CONFIGMAP"
 
 // maxStateWait bounds each read and write of that ConfigMap.
