@@ -45,6 +45,9 @@ func Of(r collectors.Request) []Right {
 	return slices.Compact(out)
 }
 
+// PortForward is the resource through which a port of a pod is reached.
+const PortForward = "pods/portforward"
+
 func of(v collectors.Verb, raw string) []Right {
 	u, err := url.Parse(raw)
 	if err != nil {
@@ -63,8 +66,8 @@ func of(v collectors.Verb, raw string) []Right {
 		// The WebSocket of a port-forward is a GET that the API server takes for a
 		// create as well; before 1.35 for a get alone.
 		out := []Right{
-			{Verb: "create", Resource: "pods/portforward", Namespace: u.Host},
-			{Verb: "get", Resource: "pods/portforward", Namespace: u.Host},
+			{Verb: "create", Resource: PortForward, Namespace: u.Host},
+			{Verb: "get", Resource: PortForward, Namespace: u.Host},
 		}
 		if _, path, ok := strings.Cut(strings.TrimPrefix(u.Path, "/"), "/"); ok && u.Scheme == "pod+https" && v != collectors.Greet {
 			out = append(out, Right{Verb: "get", Path: "/" + path}) // the component asks the API server whether the user may

@@ -36,6 +36,8 @@ fewer permissions ktriage still works, and names each one that it lacks. The
 roles are read-only unless flags add write permissions. --for refuses the
 user and the group of clients that are not logged in.
 
+Port-forwarding is allowed only in kube-system. --webhook-namespaces adds others.
+
 With --for, the roles and bindings are named after the subject, so applying
 them does not affect anyone else's access.
 
@@ -106,7 +108,7 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 	cmd.Flags().BoolVar(&check, "check", false, "verify which of the permissions you have")
 	cmd.Flags().StringVar(&subject, "for", "", "also bind the roles to `subject`: serviceaccount:NAMESPACE/NAME, user:NAME or group:NAME")
 	cmd.Flags().StringVar(&name, "name", "", "`name` of the roles and their bindings (default ktriage, followed by the subject of --for)")
-	cmd.Flags().StringSliceVar(&namespaces, "webhook-namespaces", nil, "limit access to webhook and extension API server pods to these `namespaces`")
+	cmd.Flags().StringSliceVar(&namespaces, "webhook-namespaces", nil, "also allow port-forwarding in these `namespaces`, to read the certificates of webhooks and extension API servers")
 	cmd.Flags().StringVar(&to.ConfigMap, "to-configmap", "", "add permissions for report --to-configmap `NAMESPACE/NAME`")
 	cmd.Flags().BoolVar(&to.Events, "events", false, "add permissions for the same flag of ktriage report")
 	cmd.Flags().BoolVar(&to.OpenReports, "openreports", false, "add permissions for the same flag of ktriage report")

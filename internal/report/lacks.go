@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/rights"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/principal"
@@ -173,6 +174,9 @@ func (r *Report) rights(ls []Lack) []Lack {
 		if slices.ContainsFunc(ls, func(l Lack) bool { return strings.Contains(l.Right, "eks.amazonaws.com") }) {
 			permissions += " --eks"
 		}
+		if namespaces := forwardedNamespaces(ls); len(namespaces) > 0 {
+			permissions += " --webhook-namespaces " + command.Quote(strings.Join(namespaces, ","))
+		}
 		permissions += " --name " + roleName(user)
 		var wants []string
 		for _, l := range ls {
@@ -195,4 +199,19 @@ func roleName(user string) string {
 		return (r < 'a' || r > 'z') && (r < '0' || r > '9')
 	})
 	return "ktriage-" + cmp.Or(strings.Join(words, "-"), "user")
+}
+
+// forwardedNamespaces returns the namespaces besides kube-system in which a port-forward was denied.
+func forwardedNamespaces(ls []Lack) (namespaces []string) {
+	for _, l := range ls {
+		for _, f := range l.Findings {
+			for _, right := range rights.Of(collectors.Request{URL: f.Gap.URL}) {
+				if right.Resource == rights.PortForward && right.Namespace != "kube-system" {
+					namespaces = append(namespaces, right.Namespace)
+				}
+			}
+		}
+	}
+	slices.Sort(namespaces)
+	return slices.Compact(namespaces)
 }

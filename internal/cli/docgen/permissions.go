@@ -20,8 +20,8 @@ func permissionsDoc() []byte {
 		"to test the\nscheduler's and controllers' permissions; without that permission it reports the " +
 		"errors but not their cause.\nThe API server stores neither kind of review. Nothing else is " +
 		"created.\n\nA run with fewer permissions lists what it could not read and the permission required. " +
-		"`pods/portforward` outside kube-system\nis used only to read the certificates of webhooks and " +
-		"extension API servers; `--webhook-namespaces` limits the\nroles to their namespaces.\n\n| " +
+		"`pods/portforward` is limited to kube-system.\nTo read the certificates of webhooks and " +
+		"extension API servers elsewhere, add their namespaces with `--webhook-namespaces`.\n\n| " +
 		"permission | needed by |\n|---|---|\n")
 	for _, n := range permissions.ForChecks(suite.All()) {
 		by := slices.Clone(n.By)

@@ -48,8 +48,8 @@ func EKS() []Need {
 // namespace is left out where one for all of them is needed anyway; who needs the
 // former is then among those who need the latter.
 //
-// Webhooks and extension API servers may be in any namespace, and rights about
-// them are for all, unless the caller knows the namespaces and names them.
+// Webhooks and extension API servers may be in any namespace. A port-forward reaches
+// every port of a pod, so it is allowed only in kube-system and the named namespaces.
 func Of(users []User, namespaces ...string) []Need {
 	var facts []collectors.Any
 	for _, u := range users {
@@ -93,7 +93,10 @@ func anywhere(r rights.Right, namespaces []string) []rights.Right {
 	if r.Namespace == "" || slices.Contains(fixed, r.Namespace) {
 		return []rights.Right{r}
 	}
-	if len(namespaces) == 0 {
+	switch {
+	case r.Resource == rights.PortForward:
+		namespaces = append([]string{system}, namespaces...)
+	case len(namespaces) == 0:
 		namespaces = []string{""}
 	}
 	var out []rights.Right

@@ -95,14 +95,16 @@ func TestAFewChecksNeedFewRights(t *testing.T) {
 	}
 }
 
-func TestNamespacesThatAreKnown(t *testing.T) {
-	var users []permissions.User
-	for _, c := range suite.All() {
-		users = append(users, permissions.User{Name: string(c.ID), Facts: c.Needs})
-	}
-	for _, n := range permissions.Of(users, "cert-manager") {
-		if n.Resource == "pods/portforward" && n.Namespace == "" {
-			t.Errorf("port-forward in all namespaces though they were named")
+func TestPortForwardingIsLimitedToKubeSystemAndTheNamedNamespaces(t *testing.T) {
+	for named, want := range map[string][]string{"": {"kube-system"}, "cert-manager": {"cert-manager", "kube-system"}} {
+		var got []string
+		for _, n := range permissions.ForChecks(suite.All(), strings.Fields(named)...) {
+			if n.Resource == "pods/portforward" && n.Verb == "create" {
+				got = append(got, n.Namespace)
+			}
+		}
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Errorf("with %q: got the namespaces %q, want %q", named, got, want)
 		}
 	}
 }
