@@ -2,12 +2,14 @@ package cli
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/run"
@@ -30,13 +32,16 @@ func (a *app) connect(cmd *cobra.Command) {
 	if fs.Lookup("kubeconfig") == nil || fs.Changed(remoteedit.PeerFlag) { // the far end's paths mean nothing to the operator
 		return
 	}
-	implied := map[string]string{}
+	implied, context := map[string]string{}, ""
 	if files := cmd.Name() == "doctor" && fs.NArg() > 0; !files && !fs.Changed("from") {
-		implied = a.impliedFlags(fs)
+		implied, context = a.impliedFlags(fs), printedContext(fs)
 	}
 	c := command.Connection{
 		Kube: inherit(fs, inheritedKube, implied), Etcd: inherit(fs, inheritedEtcd, implied),
 		Own: inherit(fs, inheritedOwn, nil), Plugin: a.Name == "kubectl ktriage",
+	}
+	if !slices.ContainsFunc(c.Kube, func(f command.Flag) bool { return f.Name == "context" }) {
+		c.Context = context
 	}
 	c.Baseline, _ = fs.GetString("baseline")        // most commands lack the flag
 	c.Subcommands = sync.OnceValue(subcommandFlags) // even without flags: a finding may add --etcd-store
@@ -65,6 +70,21 @@ func (a *app) impliedFlags(fs *pflag.FlagSet) map[string]string {
 		out["kubeconfig"] = k.NodeFile()
 	}
 	return out
+}
+
+// printedContext returns the current context of the kubeconfig, or "" if a command could not name it.
+func printedContext(fs *pflag.FlagSet) string {
+	var k run.Kubeconfig
+	if k.File, _ = fs.GetString("kubeconfig"); !k.Rereadable() {
+		return ""
+	}
+	contexts := run.ReadContexts(k.File)
+	name := contexts.Current
+	isMasked := redact.Custom(name) != name
+	if !slices.Contains(contexts.Names, name) || !command.Printable(name) || isMasked {
+		return ""
+	}
+	return name
 }
 
 func inherit(fs *pflag.FlagSet, names []string, implied map[string]string) []command.Flag {

@@ -61,10 +61,16 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 		at.Connection = command.Connection{Subcommands: at.Connection.Subcommands}
 	}
 	typedAt := at
+	if s.Place.OnNode() { // root has another kubeconfig
+		typedAt.Connection.Context = ""
+	}
 	if s.Place.OnNode() && !slices.Equal(s.Place.Nodes, []string{at.Value("node")}) {
 		typedAt.Connection.Plugin = false // other nodes have only the plain program
 	}
 	s.Line, _ = render(typedAt, r)
+	if s.Cost.UndoCommand != "" {
+		s.Cost = s.Cost.UndoneBy(typedAt.Connection.Command(s.Cost.UndoCommand))
+	}
 	s.reach(here)
 	s.Line.Effect = cmp.Or(r.Effect, s.Line.Effect)
 	s.Assumed = at.Kind.Assumed && s.Line.Specific

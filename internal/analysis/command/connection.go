@@ -21,6 +21,9 @@ type Connection struct {
 	Kube []Flag // shared with kubectl
 	Etcd []Flag // shared with etcdctl, which has them without the "etcd-" prefix
 	Own  []Flag // for ktriage only
+	// Context is the kubeconfig's current context, if the run used it without a flag. It keeps kubectl and similar tools on the
+	// cluster after the operator has switched to another. Only this user's kubeconfig has it. ktriage fix has [Bind] instead.
+	Context string
 	// Baseline is the file of --baseline, from which ktriage fix revert must take the same good values.
 	Baseline string
 	// Plugin says that ktriage is installed as "kubectl ktriage".
@@ -32,12 +35,12 @@ type Connection struct {
 
 // Empty reports whether c changes no command.
 func (c Connection) Empty() bool {
-	return len(c.Kube)+len(c.Etcd)+len(c.Own) == 0 && !c.Plugin && c.Baseline == ""
+	return len(c.Kube)+len(c.Etcd)+len(c.Own) == 0 && !c.Plugin && c.Baseline == "" && c.Context == ""
 }
 
 // KubeFlags returns the flags for kubectl, quoted for a shell.
 func (c Connection) KubeFlags() string {
-	text, _ := c.missing([]string{"kubectl"})
+	text, _ := c.missing([]string{"kubectl", "get"})
 	return strings.TrimSpace(text)
 }
 
@@ -67,7 +70,7 @@ func actsOnNode(args []string) bool {
 	return len(args) > 2 && args[0] == "ktriage" && slices.Contains(subcommands, args[2])
 }
 
-// Command adds the flags to every kubectl, ktriage and etcdctl call of a shell command, including those in pipelines
+// Command adds the flags to every call of ktriage, etcdctl or a client of Kubernetes in a shell command, including those in pipelines
 // and substitutions. It keeps flags that a call already has, and skips what runs elsewhere, as after kubectl exec.
 func (c Connection) Command(line string) string {
 	if c.Empty() {
@@ -84,14 +87,18 @@ func (c Connection) Command(line string) string {
 			return true
 		}
 		args := wordsOf(line, call)
-		i := slices.IndexFunc(args, func(s string) bool { return s == "kubectl" || s == "ktriage" || s == "etcdctl" })
+		i := slices.IndexFunc(args, func(s string) bool { return isKubeClient(s) || s == "ktriage" || s == "etcdctl" })
 		if i < 0 || i > 0 && !slices.Contains(wrappers, args[0]) || actsOnNode(args[i:]) {
 			return true
 		}
 		if c.Plugin && args[i] == "ktriage" {
 			all = append(all, insertion{int(call.Args[i].Pos().Offset()), "kubectl "})
 		}
-		flags, words := c.missing(args[i:])
+		own := c
+		if hasOwnEnvironment := len(call.Assigns) > 0 || args[0] == "sudo" || args[0] == "env"; hasOwnEnvironment {
+			own.Context = "" // it may read another kubeconfig
+		}
+		flags, words := own.missing(args[i:])
 		if words > 1 {
 			i = len(args) - 1 // keep ktriage's subcommand and its arguments together
 		}
@@ -102,9 +109,8 @@ func (c Connection) Command(line string) string {
 }
 
 // mention matches the start of a command in prose, but not a sentence about the program.
-var mention = lazyregexp.New("(?:^|[\\s(`])(ktriage [a-z]|kubectl (?:-|(?:ktriage|annotate|api-resources|apply|auth|" +
-	`certificate|cordon|create|delete|describe|drain|edit|events|exec|get|label|logs|patch|port-forward|replace|` +
-	`rollout|scale|set|taint|top|uncordon|version)\b)|etcdctl (?:alarm|compact|defrag|endpoint|member|snapshot)\b)`)
+var mention = lazyregexp.New("(?:^|[\\s(`])(ktriage [a-z]|kubectl (?:-|(?:ktriage|" + strings.Join(kubectlVerbs, "|") +
+	`)\b)|etcdctl (?:alarm|compact|defrag|endpoint|member|snapshot)\b)`)
 
 // elsewhere matches the words before a command that runs in a container or on a node.
 var elsewhere = lazyregexp.New(`(?: -- (?:env (?:-u \S+ )+)?|sudo |\n +on \S+: [^\n]*|crictl exec \$\([^)]*\) )$`)
@@ -159,8 +165,8 @@ func (c Connection) missing(args []string) (text string, words int) {
 	case args[0] == "ktriage" && slices.Contains(args, "/dev/null") && has("kubeconfig") && !actsOnNode(args): // etcd alone
 		flags = c.Etcd
 	case has("kubeconfig"), actsOnNode(args): // the call selects its own cluster
-	case args[0] == "kubectl":
-		flags = c.Kube
+	case isKubeClient(args[0]):
+		flags = c.clientFlags(args)
 	case !has("from") && !has("node"): // these two read no cluster
 		var accepted []string
 		for n := 2; n <= len(args) && c.Subcommands != nil; n++ {

@@ -72,3 +72,20 @@ func TestPluginIsCalledThroughKubectl(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestClientsCarryTheCurrentContext(t *testing.T) {
+	current := command.Connection{Context: "my prod", Subcommands: prod.Subcommands}
+	testInsertions(t, current.Command,
+		"kubectl«context» -n shop get x -o json | xargs kubectl«context» delete",
+		"flux«context» resume kustomization apps; cmctl«context» renew -n shop web; oc«context» get co",
+		"sudo kubectl get nodes; KUBECONFIG=other kubectl get nodes; ssh cp-1 kubectl get nodes; k3s kubectl get nodes",
+		"kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes; kubectl --context=other get nodes",
+		"kubectl cnpg status db; kubectl config get-contexts; kubectl ktriage doctor; ktriage doctor",
+	)
+	testInsertions(t, current.Text, "see kubectl«context» get namespaces, or sudo kubectl get nodes")
+
+	named := command.Connection{Context: "prod", Kube: []command.Flag{{Name: "kubeconfig", Value: "/k"}, {Name: "user", Value: "ops"}}}
+	if got, want := named.Command("helm history web"), "helm --kubeconfig /k --kube-context prod history web"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
