@@ -133,6 +133,12 @@ func (f *editFlags) addConsent(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.Yes, "yes", false, "skip the confirmation prompt")
 }
 
+// addRevertConsent adds the flags that allow a risky revert. The configuration cannot set them.
+func (f *editFlags) addRevertConsent(fs *pflag.FlagSet) {
+	fs.BoolVar(&f.TrustOldKeys, edit.TrustOldKeysFlag, false, "let API servers trust a ServiceAccount key that was replaced; never use this after a leak")
+	_ = fs.SetAnnotation(edit.TrustOldKeysFlag, notASetting, []string{"true"})
+}
+
 func (f *editFlags) addTransaction(fs *pflag.FlagSet) {
 	f.addConsent(fs)
 	fs.DurationVar(&f.Timeout, "timeout", txn.DefaultTimeout, "how long to wait for the edit to take effect before restoring")

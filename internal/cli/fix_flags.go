@@ -43,6 +43,7 @@ func (f *fixFlags) addDialogue(all *pflag.FlagSet) {
 	fs.BoolVar(&f.node.Only, "node", false, "check only this node, without the Kubernetes API")
 	fs.BoolVar(&f.deep, "deep", false, deepUsage)
 	fs.StringVar(&f.Baseline, "baseline", "", "compare with this report or capture `FILE`, in place of the last healthy run")
+	f.addRevertConsent(fs)
 	f.view.addProbe(fs)
 	f.node.addSSH(fs)
 	fs.VisitAll(func(flag *pflag.Flag) {

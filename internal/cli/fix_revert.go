@@ -27,6 +27,7 @@ depend on the change by now. ktriage fix undo takes a revert back.
 	f.addReach(fs)
 	f.addTransaction(fs)
 	f.addNodes(fs)
+	f.addRevertConsent(fs)
 	fs.StringArrayVarP(&f.source.From, "from", "f", nil, "list the changes in this capture `file`; nothing is applied")
 	fs.StringVar(&f.Baseline, "baseline", "", "take the good state of files from this report or capture `FILE`, in place of the last healthy run")
 	return a.withAction(cmd, f)

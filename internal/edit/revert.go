@@ -21,6 +21,8 @@ type Revert struct {
 	Modified map[string]map[string]time.Time
 	// Unsafe says what may depend on the change by now, and the safe way to take it back. Such a revert is refused.
 	Unsafe string
+	// AddsOldKey says that it trusts a ServiceAccount key that may have been replaced because it leaked. It needs [TrustOldKeysFlag].
+	AddsOldKey bool `json:",omitempty"`
 	// Replicas are the nodes that have the good values, if those come from other nodes. The diagnosis must visit them again.
 	Replicas []string
 	// Replacement is set if the edit replaces a whole file.
@@ -28,6 +30,9 @@ type Revert struct {
 	// KeepExplicit says that ktriage fix revert might find another edit, because it reads files that this run has not seen.
 	KeepExplicit bool
 }
+
+// TrustOldKeysFlag allows a revert with [Revert.AddsOldKey]. No printed command has it, so that only the operator can add it.
+const TrustOldKeysFlag = "trust-old-keys"
 
 // RevertOf returns the Revert of a remedy's action, or nil.
 func RevertOf(action any) *Revert {

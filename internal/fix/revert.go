@@ -38,7 +38,19 @@ func (x *Fixer) takeBack(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	if err := x.permitRevert(r); err != nil {
+		return err
+	}
 	return x.revert(ctx, r)
+}
+
+// permitRevert refuses a revert that needs more than the usual confirmation.
+func (x *Fixer) permitRevert(r run.Revert) error {
+	if r.AddsOldKey && !x.TrustOldKeys {
+		err := fmt.Errorf("change %s is not taken back: an API server would trust a ServiceAccount key that it does not sign with", r.ID)
+		return usererr.Hint(err, "whoever has that key could sign tokens; if no key was replaced because it leaked, add --"+edit.TrustOldKeysFlag)
+	}
+	return nil
 }
 
 // A revertCache has the reverts that a diagnosis has found. It lets a step use the diagnosis of its preview.

@@ -178,11 +178,15 @@ func TrustKeys(t pki.Trust, visited []string) checks.Remedy {
 	}
 	action := t.Edit()
 	action.Revert.Replicas = slices.DeleteFunc(slices.Clone(visited), func(name string) bool { return slices.Contains(nodes, name) })
-	return checks.Remedy{
+	r := checks.Remedy{
 		Title: fmt.Sprintf("add the public key of %s to %s, so that the API server accepts all tokens in use",
 			checks.List(slices.Compact(sources), 3), t.File),
-		Unless: "a key was replaced because it has leaked",
-		On:     strings.Join(nodes, ","), Where: effect.Node, Risk: checks.Disruptive, Action: action,
+		On: strings.Join(nodes, ","), Where: effect.Node, Risk: checks.Disruptive, Action: action,
 		Cost: effect.Cost{Undo: effect.Journal, Restarts: string(host.APIServer)},
 	}
+	if t.HasOldKey {
+		r.Title += "; to allow that, add --" + edit.TrustOldKeysFlag + " to the command"
+		r.Unless = "a key was replaced because it has leaked"
+	}
+	return r
 }

@@ -60,6 +60,8 @@ type Trust struct {
 	File  string
 	Nodes []*Node
 	Keys  []SigningKey
+	// HasOldKey says that a node gets a key that it may have dropped on purpose, as after a leak.
+	HasOldKey bool
 }
 
 // A SigningKey is the public half of a key that has signed tokens.
@@ -90,6 +92,10 @@ func PlanTrust(nodes []*Node) (t Trust, found bool) {
 		if slices.ContainsFunc(servers, func(n *Node) bool { return !n.trusts(key.ID) }) {
 			t.Keys = append(t.Keys, key)
 		}
+	}
+	for _, key := range t.Keys {
+		mayHaveDroppedIt := func(n *Node) bool { return !n.trusts(key.ID) && !n.signsWith(key.ID) }
+		t.HasOldKey = t.HasOldKey || (slices.ContainsFunc(servers, mayHaveDroppedIt) && !isLackedOnlyByLostFiles(servers, key.ID))
 	}
 	t.Nodes = slices.DeleteFunc(servers, func(n *Node) bool {
 		return !slices.ContainsFunc(t.Keys, func(key SigningKey) bool { return !n.trusts(key.ID) })
@@ -177,6 +183,11 @@ func (t Trust) mayForgetKey(n *Node) bool {
 		(f.PublicKeys == "" || f.Modified.Sub(running[0].Started) > time.Second || slices.ContainsFunc(slices.Collect(maps.Keys(n.Tokens.Pods)), isLost))
 }
 
+func (n *Node) signsWith(id string) bool {
+	_, private := SigningFiles(n.Node)
+	return PublicKeysIn([]byte(n.signingFile(private).PublicKeys))[id] != ""
+}
+
 func (n *Node) trusts(id string) bool {
 	public, _ := SigningFiles(n.Node)
 	return slices.Contains(n.Tokens.Trusted, id) || slices.Contains(host.KeyIDs([]byte(n.signingFile(public).PublicKeys)), id)
@@ -184,7 +195,7 @@ func (n *Node) trusts(id string) bool {
 
 // Edit returns the action of a remedy. It is the same for all nodes, and each adds the keys that it lacks.
 func (t Trust) Edit() *edit.File {
-	revert := &edit.Revert{Source: "the keys that are in use", Modified: map[string]map[string]time.Time{}}
+	revert := &edit.Revert{Source: "the keys that are in use", AddsOldKey: t.HasOldKey, Modified: map[string]map[string]time.Time{}}
 	var request Request
 	for _, key := range t.Keys {
 		request.PublicKeys += key.PEM

@@ -34,12 +34,12 @@ func TestPlanTrust(t *testing.T) {
 		want  string
 	}{
 		"all nodes have the same pair":                           {[]signer{usual, usual}, ""},
-		"one node has a pair of its own":                         {[]signer{usual, usual, {signs: "b", trusts: "b"}}, "a from cp-1, b from cp-3: cp-1 cp-2 cp-3"},
-		"one node has been repaired":                             {[]signer{{signs: "a", trusts: "ab"}, {signs: "b", trusts: "b"}}, "a from cp-1: cp-2"},
+		"one node has a pair of its own":                         {[]signer{usual, usual, {signs: "b", trusts: "b"}}, "a from cp-1, b from cp-3: cp-1 cp-2 cp-3, old"},
+		"one node has been repaired":                             {[]signer{{signs: "a", trusts: "ab"}, {signs: "b", trusts: "b"}}, "a from cp-1: cp-2, old"},
 		"sa.pub is empty":                                        {[]signer{{signs: "a"}}, "a from cp-1: cp-1"},
 		"the API server has the only copy of sa.pub":             {[]signer{{signs: "a", runs: true}}, ""},
 		"the API server may have the only copy of a token's key": {[]signer{{signs: "a", trusts: "b", tokens: "c", runs: true}}, ""},
-		"a copy has the key of a pod's token":                    {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "a"}}, "a from cp-1: cp-1"},
+		"a copy has the key of a pod's token":                    {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "a"}}, "a from cp-1: cp-1, old"},
 		"no token needs the key of a copy":                       {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "b"}}, ""},
 		"most tokens have followed a rotation":                   {[]signer{{signs: "b", trusts: "b", copied: "a", tokens: "abb"}}, ""},
 		"a lost sa.pub gets the second key of the other nodes":   {[]signer{{signs: "a", trusts: "ab"}, {signs: "a"}}, "a from cp-1, b from cp-1: cp-2"},
@@ -77,6 +77,9 @@ func TestPlanTrust(t *testing.T) {
 			got = strings.Join(added, ", ") + ":"
 			for _, n := range trust.Nodes {
 				got += " " + n.Name
+			}
+			if trust.Edit().Revert.AddsOldKey {
+				got += ", old"
 			}
 		}
 		if got != test.want {
