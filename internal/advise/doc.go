@@ -79,6 +79,9 @@
 // suspect of a critical problem, and an error on its node points to it. It still asks if the revert loses something or
 // replaces a security setting, or if the change is a usual way to switch something off, such as a scale to 0.
 //
+// A revert is unproven if only time and place tie its change to the problem (unproven.go). It is offered to a person,
+// and --yes alone does not apply it.
+//
 // # A full etcd
 //
 // If live objects fill the database, the choices are to delete them and to raise the quota. Deleting comes first for

@@ -95,6 +95,7 @@ func Plan(run Run, problem diagnose.Problem) Result {
 	}
 	result.Withheld = append(result.Withheld, situation.Withheld(refusals.Vetoes)...)
 	p.demoteSecondChoice(r)
+	p.markUnproven(r)
 
 	// Choose the steps to show, and explain the choice.
 	result.Options, result.Next = p.withNextLook(slices.Clone(r.steps))

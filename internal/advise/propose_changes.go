@@ -40,7 +40,7 @@ type changeRevert struct {
 }
 
 func (c changeRevert) grounds() advice.Grounds {
-	return advice.Grounds{Basis: advice.LinkedChange, Evidence: c.evidence()}
+	return advice.Grounds{Basis: advice.LinkedChange, Evidence: c.evidence(), Tie: c.tie()}
 }
 
 // proposeLinkedChange proposes the revert of the changed setting or file that is most closely linked to the problem.

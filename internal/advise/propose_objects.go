@@ -49,7 +49,7 @@ func (p planner) proposeObjectRevert(r *ranking) {
 		return
 	}
 	for _, object := range p.tracedObjects() {
-		grounds := advice.Grounds{Basis: advice.ChangedObject, Evidence: object.evidence()}
+		grounds := advice.Grounds{Basis: advice.ChangedObject, Evidence: object.evidence(), Tie: object.tie()}
 		if p.proposeUndo(r, *object.Origin, grounds) {
 			break
 		}

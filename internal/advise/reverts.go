@@ -19,6 +19,8 @@ type Revert struct {
 	ID string
 	*edit.Revert
 	Changes []string // what the edit takes back, in words
+	// IsUnproven says that no evidence ties the change to a problem.
+	IsUnproven bool
 
 	Object *edit.Object
 	File   *edit.File
@@ -63,6 +65,10 @@ func Reverts(run Run, o RevertOptions) []Revert {
 			source.Text = o.TextOf(d.Good.Text) // the node refuses a text with another digest
 		}
 		list.add(remedy, d.Version.Node, d.Version.String())
+	}
+	proven := run.provenReverts()
+	for i, r := range list.reverts {
+		list.reverts[i].IsUnproven = !slices.Contains(proven, r.ID)
 	}
 	return list.reverts
 }

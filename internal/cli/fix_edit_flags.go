@@ -136,7 +136,10 @@ func (f *editFlags) addConsent(fs *pflag.FlagSet) {
 // addRevertConsent adds the flags that allow a risky revert. The configuration cannot set them.
 func (f *editFlags) addRevertConsent(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.TrustOldKeys, edit.TrustOldKeysFlag, false, "let API servers trust a ServiceAccount key that was replaced; never use this after a leak")
-	_ = fs.SetAnnotation(edit.TrustOldKeysFlag, notASetting, []string{"true"})
+	fs.BoolVar(&f.AllowUnproven, edit.UnprovenFlag, false, "with --yes, also take back a change that no evidence ties to the failure")
+	for _, name := range []string{edit.TrustOldKeysFlag, edit.UnprovenFlag} {
+		_ = fs.SetAnnotation(name, notASetting, []string{"true"})
+	}
 }
 
 func (f *editFlags) addTransaction(fs *pflag.FlagSet) {

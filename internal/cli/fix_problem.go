@@ -110,6 +110,7 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 		Verbose:     x.Verbose,
 
 		ContinueUnverified: x.ContinueUnverified,
+		AllowUnproven:      x.AllowUnproven,
 	}, nil
 }
 

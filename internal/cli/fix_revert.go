@@ -17,6 +17,9 @@ made. For a file, be root on its node or add --ssh; the API server may be down.
 It refuses if the setting has changed again, or if data or credentials may
 depend on the change by now. ktriage fix undo takes a revert back.
 
+With --yes, it takes back only a change that evidence ties to a problem, such as
+an error that names it. Any other may be deliberate, and needs --allow-unproven.
+
 ` + editExitCodes,
 		Example: `  ktriage fix revert
   ktriage fix revert 4f2a9c

@@ -34,6 +34,15 @@ type Revert struct {
 // TrustOldKeysFlag allows a revert with [Revert.AddsOldKey]. No printed command has it, so that only the operator can add it.
 const TrustOldKeysFlag = "trust-old-keys"
 
+// UnprovenFlag lets --yes confirm a revert that may take back a deliberate change.
+const UnprovenFlag = "allow-unproven"
+
+// What an operator is told about such a revert.
+const (
+	UnprovenDoubt = "no error or measurement ties this change to a failure, so it may be deliberate"
+	UnprovenHint  = "decide on a terminal and without --yes; or read the diff with --dry-run in place of --yes, and add --" + UnprovenFlag
+)
+
 // RevertOf returns the Revert of a remedy's action, or nil.
 func RevertOf(action any) *Revert {
 	switch a := action.(type) {

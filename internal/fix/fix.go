@@ -37,9 +37,9 @@ type Options struct {
 	Timeout            time.Duration
 	AllowSingleMember  bool
 	ContinueUnverified bool
-	// TrustOldKeys is [edit.TrustOldKeysFlag].
-	TrustOldKeys     bool
-	SkippedExercises []exercise.Name
+	// TrustOldKeys is [edit.TrustOldKeysFlag], and AllowUnproven is [edit.UnprovenFlag].
+	TrustOldKeys, AllowUnproven bool
+	SkippedExercises            []exercise.Name
 	// EditID is the ID that a plan has chosen for the edit.
 	EditID string
 	// Peer is set on the far end of --ssh. It is this host, as the near end names it.

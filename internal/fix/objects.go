@@ -76,6 +76,9 @@ func (x *Fixer) changeObjects(ctx context.Context, action edit.Action) error {
 	if err := x.acceptRisk(ctx, e.Risk); err != nil {
 		return err
 	}
+	if err := x.acceptExcess(ctx, e.Excess); err != nil {
+		return err
+	}
 	e.Detail, e.IsDryRun = x.objectDetail(), x.DryRun
 	if x.isStep() {
 		e.Pace = objectedit.BeforeProof
@@ -121,6 +124,17 @@ func (x *Fixer) acceptRisk(ctx context.Context, risk string) error {
 	if x.Yes || (x.isStep() && !x.operator().Decide(ctx, risk+"; roll back all the same?")) {
 		return usererr.Hint(errors.New("it was not rolled back: "+risk),
 			"read the log of its pods; if the older image can use the data, run the command on a terminal and without --yes")
+	}
+	return nil
+}
+
+// acceptExcess is acceptRisk for a revert that takes back more than the mistake may be.
+func (x *Fixer) acceptExcess(ctx context.Context, excess string) error {
+	if excess == "" || x.DryRun || x.AllowUnproven {
+		return nil
+	}
+	if x.Yes || (x.isStep() && !x.operator().Decide(ctx, excess+"; take them all back?")) {
+		return usererr.Hint(errors.New("it was not taken back: "+excess), "correct one field with ktriage fix object --set; or "+edit.UnprovenHint)
 	}
 	return nil
 }

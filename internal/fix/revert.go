@@ -50,6 +50,9 @@ func (x *Fixer) permitRevert(r run.Revert) error {
 		err := fmt.Errorf("change %s is not taken back: an API server would trust a ServiceAccount key that it does not sign with", r.ID)
 		return usererr.Hint(err, "whoever has that key could sign tokens; if no key was replaced because it leaked, add --"+edit.TrustOldKeysFlag)
 	}
+	if r.IsUnproven && x.Yes && !x.AllowUnproven { // a plan has weighed its steps already, and they run without Yes
+		return usererr.Hint(fmt.Errorf("change %s is not taken back: %s", r.ID, edit.UnprovenDoubt), edit.UnprovenHint)
+	}
 	return nil
 }
 

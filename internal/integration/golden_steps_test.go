@@ -57,6 +57,9 @@ func stepsText(r report.Report) string {
 			if step.Command != "" {
 				fmt.Fprintf(&b, "    $ %s\n", step.Command)
 			}
+			if step.Unproven {
+				b.WriteString("    unproven\n")
+			}
 		}
 		if p.NoRepair != "" {
 			fmt.Fprintf(&b, "  no repair: %s\n", p.NoRepair)

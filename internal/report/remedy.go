@@ -32,6 +32,8 @@ type Remedy struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// Decision is set for a change that is not both reversible and confined to what is already broken.
 	Decision bool `json:"decision,omitempty"`
+	// Unproven is set for the revert of a change that only time and place tie to the problem. With --yes, it needs --allow-unproven.
+	Unproven bool `json:"unproven,omitempty"`
 	// Placeholders are the parts of the command that the operator must replace.
 	Placeholders []string `json:"placeholders,omitempty"`
 	// Then is set if it completes the step before it.
@@ -64,7 +66,7 @@ func (r Remedy) IsUsualVerification() bool { return strings.HasSuffix(r.Title, v
 func NewRemedy(s advice.Step) Remedy {
 	r := Remedy{
 		Title: s.Title(), Command: s.Line.Text, Risk: s.Risk, Recipe: string(s.Recipe), Role: s.Role,
-		Manual: s.Manual(), Decision: s.NeedsDecision(), Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
+		Manual: s.Manual(), Decision: s.NeedsDecision(), Unproven: s.IsUnproven, Nodes: s.Place.Nodes, Then: s.Then, Placeholders: s.Line.Blanks,
 		Restarts: s.Cost.Restarts, GivesUp: s.Cost.GivesUp, Undo: s.Cost.Undo, Alternative: s.Alternative, Parts: new(s.Parts()),
 		UndoCommand: s.Cost.UndoCommand, Reverts: s.Reverts, Lift: slices.Clone(s.Lift), Fixes: s.Line.Fixes, Diagnosis: s.Line.Diagnosis,
 	}

@@ -54,6 +54,7 @@ func (env *Env) listReverts(result, own Result, logins map[string]string) []Reve
 		Checks:    result.Checks,
 		Findings:  result.Findings,
 		Diagnosis: result.Diagnosis,
+		Origins:   result.Origins,
 		Drifts:    result.Drifts,
 		Logins:    logins,
 	}

@@ -27,7 +27,9 @@ type Edit struct {
 	Entry *journal.Entry
 	record
 	// Risk is a possible loss that only the operator can rule out, so the edit must not be made unattended. The preview has it.
-	Risk   string
+	Risk string
+	// Excess says what a revert takes back besides the mistake. The preview has it too.
+	Excess string
 	Detail Detail
 	Pace   Pace
 	// IsDryRun spares the preview the signs, each of which waits for a slow webhook.
@@ -251,6 +253,9 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	}
 	if e.caution != "" {
 		p.Notes = append(p.Notes, e.caution)
+	}
+	if e.Excess != "" {
+		p.Notes = append(p.Notes, "WARNING: "+e.Excess)
 	}
 	if e.Risk != "" {
 		p.Notes = append(p.Notes, "WARNING: "+e.Risk)

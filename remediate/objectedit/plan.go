@@ -115,6 +115,9 @@ func (c *Cluster) Plan(ctx context.Context, o *edit.Object) (*Edit, error) {
 	if slices.ContainsFunc(changes, func(ch edit.Change) bool { return ch.Op == edit.RollBack || ch.Op == edit.RestoreTemplate }) {
 		e.Risk = c.rollbackRisk(ctx, now, x.After)
 	}
+	if slices.Contains(changes, edit.Change{Op: edit.RestoreTemplate, Name: edit.PodTemplate}) {
+		e.Excess = excessOfTemplate(x.Before, x.After)
+	}
 	if restarted != "" {
 		restart, err := c.planRestart(ctx, o.Namespace, restarted)
 		if err != nil {

@@ -38,7 +38,19 @@ type Grounds struct {
 	Basis Basis
 	// Evidence is a clause that can follow "because". It may be empty for the basis OfCheck.
 	Evidence string
+	// Tie is set for the revert of a linked change.
+	Tie Tie
 }
+
+// A Tie is what links a change to a problem.
+type Tie int
+
+// The ties.
+const (
+	Unweighed      Tie = iota
+	Circumstantial     // its time, its place or the function that it serves
+	Named              // a finding refers to it
+)
 
 // A Proposal is a remedy with its grounds, before it is fitted to a cluster.
 type Proposal struct {

@@ -63,6 +63,8 @@ type Step struct {
 	Reverts string
 	// Lift has the commands that end the pause which the step makes, or ktriage's earlier pauses that protect its edit.
 	Lift []string
+	// IsUnproven says that it takes back a change which only time and place tie to the problem.
+	IsUnproven bool
 	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool
 	// Grounds say why the planner has proposed it.
@@ -108,7 +110,7 @@ func (p Place) OnNode() bool { return p.Kind != "" && !p.SSH }
 // NeedsDecision reports whether the operator must weigh the step. A change needs no decision only if it is reversible,
 // confined to what is already broken, and complete as printed.
 func (s Step) NeedsDecision() bool {
-	if s.Flagged {
+	if s.Flagged || s.IsUnproven {
 		return true
 	}
 	return s.Risk != checks.ReadOnly && s.Risk != "" && s.Role == checks.Repair &&

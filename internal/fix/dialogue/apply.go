@@ -9,12 +9,14 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -34,6 +36,9 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	if err := l.refuseRepeat(record, state); err != nil {
 		return proof.Result{}, err
 	}
+	if err := l.weighUnproven(repair); err != nil {
+		return proof.Result{}, err
+	}
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
 		return proof.Result{}, err
 	}
@@ -47,6 +52,18 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	}
 	defer unlock()
 	return l.carryOut(ctx, runner, record, l.verificationView(p))
+}
+
+// weighUnproven leaves a plan with an unproven revert to a person, and tells them what is in doubt.
+func (l *Loop) weighUnproven(repair report.Repair) error {
+	switch {
+	case !slices.ContainsFunc(repair.Planned(), func(step report.Remedy) bool { return step.Unproven }):
+	case l.Yes && !l.AllowUnproven:
+		return usererr.Hint(errors.New("nothing was changed: "+edit.UnprovenDoubt), edit.UnprovenHint)
+	default:
+		l.draw(func(s *layout.Screen) { s.Row("Note", layout.Capitalize(edit.UnprovenDoubt)+".") })
+	}
+	return nil
 }
 
 // confirm shows the preview of a plan's remaining steps, and asks once. A dry run is not confirmed, and has no error.

@@ -58,6 +58,8 @@ type Loop struct {
 	JSON               bool
 	Again              bool
 	ContinueUnverified bool
+	// AllowUnproven lets Yes confirm a plan with an unproven revert.
+	AllowUnproven bool
 	// Wait is how long the problem may take to be gone after its plan.
 	Wait time.Duration
 

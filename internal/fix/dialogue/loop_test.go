@@ -244,6 +244,28 @@ func TestYesNeverChooses(t *testing.T) {
 	c.wantApplied(t)
 }
 
+func TestOnlyAPersonConfirmsAnUnprovenRevert(t *testing.T) {
+	revert := step("revert 4f2a9c")
+	revert.Unproven = true
+	changed := fault{id: "aa", steps: []report.Remedy{revert}, cure: "revert 4f2a9c"}
+
+	c := newCluster(t, changed)
+	s := c.session(t, true, "y")
+	s.expect(proof.Fixed, false, "may be deliberate", "Continue?")(s.Problem(t.Context(), "aa"))
+
+	c = newCluster(t, changed)
+	rep, _ := c.diagnose(t.Context(), run.DoctorOptions{})
+	plan := rep.Problems[0].Plans[0].ID
+	s = c.session(t, false)
+	s.expect("", true, "nothing was changed", "--allow-unproven")(s.Problem(t.Context(), plan))
+	c.wantApplied(t)
+
+	s = c.session(t, false)
+	s.AllowUnproven = true
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), plan))
+	c.wantApplied(t, "revert 4f2a9c")
+}
+
 func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("object a/1 --delete")}, cure: "nothing"})
 	s := c.session(t, false)

@@ -45,8 +45,9 @@ func (t *topology) assess(problems []Problem) {
 		switch {
 		case o.blame != nil:
 			p.Confidence, p.Candidates = o.blame.confidence()
+			p.IsChangeProven = o.blame.proven
 			if _, isProven := p.FaultInBlamedFlag(); isProven {
-				p.Confidence, p.Candidates = Confirmed, nil
+				p.Confidence, p.Candidates, p.IsChangeProven = Confirmed, nil, true
 				continue
 			}
 			for _, equal := range o.blame.equal {

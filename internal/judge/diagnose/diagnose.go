@@ -37,6 +37,8 @@ type Problem struct {
 	Impact     impact.Impact // of the root and all that it explains
 	// Candidates could explain a root that is not Confirmed, the nearest first.
 	Candidates []Candidate
+	// IsChangeProven says that the root is a blamed setting, and that more than time and place tie it to its effects.
+	IsChangeProven bool
 	// EqualSuspects are other changes to the file of a blamed setting, against which there is as much evidence.
 	EqualSuspects []checks.Finding
 	// Recurring is an error that the process of such a root keeps logging, or nil.

@@ -20,6 +20,7 @@ type blame struct {
 	certain bool
 	rivals  []*observation
 	equal   []*observation // changes of the same file that are as likely
+	proven  bool           // by more than time and place
 }
 
 // A changedSetting is the observation that reports a drift.
@@ -166,8 +167,9 @@ func (a settingCandidate) markAsCause(root *observation, others []settingCandida
 	goodValueAssumed := a.Has(c.Inferred) && root.Kind != c.ConfigChanged
 	certain := len(rivals) == 0 && a.explainsFailure() && !goodValueAssumed
 	if isFirst || certain {
-		*a.blame = blame{certain, rivals, a.equals(others)}
+		a.blame.certain, a.blame.rivals, a.blame.equal = certain, rivals, a.equals(others)
 	}
+	a.blame.proven = a.blame.proven || a.explainsFailure() || a.IsReached
 }
 
 func (a settingCandidate) edgeTo(root *observation) edge {
