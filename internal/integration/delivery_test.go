@@ -55,6 +55,7 @@ func TestARunThatCannotCheckTheClusterSaysSoOnce(t *testing.T) {
 	t.Parallel()
 	var status atomic.Int32
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Audit-Id", "1") // as an API server does
 		w.Header().Set("Content-Type", "application/json")
 		if status.Load() == http.StatusOK && r.URL.Path == "/api/v1/nodes" {
 			fmt.Fprint(w, `{"kind": "NodeList", "apiVersion": "v1", "items": []}`)

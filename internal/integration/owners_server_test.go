@@ -154,6 +154,7 @@ var (
 )
 
 func (c *ownedCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Audit-Id", "1") // as an API server does
 	body, _ := io.ReadAll(r.Body)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -159,6 +159,7 @@ func schedulerManifest(args ...string) string {
 func failingAPI(media string, body func(string) string) func(*testing.T, string) []string {
 	return func(t *testing.T, message string) []string {
 		api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Audit-Id", "1") // as an API server does
 			w.Header().Set("Content-Type", media)
 			w.WriteHeader(http.StatusBadRequest)
 			io.WriteString(w, body(message))

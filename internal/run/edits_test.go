@@ -17,6 +17,7 @@ import (
 
 func TestDoctorNamesOnlyThisClustersUnfinishedEdits(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Audit-Id", "1") // as an API server does
 		if r.URL.Path != "/api/v1/namespaces/kube-system" {
 			w.WriteHeader(http.StatusNotFound)
 		}

@@ -102,6 +102,7 @@ func (s *server) pod(name, ready string) {
 }
 
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Audit-Id", "1") // as an API server does
 	raw, _ := io.ReadAll(r.Body)
 	s.Lock()
 	defer s.Unlock()

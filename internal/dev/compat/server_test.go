@@ -55,6 +55,7 @@ var (
 )
 
 func (s *objectStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Audit-Id", "1") // as an API server does
 	body, _ := io.ReadAll(r.Body)
 	s.mu.Lock()
 	defer s.mu.Unlock()
