@@ -2,7 +2,6 @@ package capture
 
 import (
 	"cmp"
-	"net/http"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
@@ -23,7 +22,7 @@ func withForeignResponse(g *collectors.Gap) *collectors.Gap {
 	if m == nil {
 		return g
 	}
-	response := access.Foreign{Address: m[1], Content: access.HTMLPage, Status: cmp.Or(g.HTTPStatus, http.StatusOK)}
+	response := access.Foreign{Address: m[1], Content: access.HTMLPage, Status: cmp.Or(g.HTTPStatus, 200)}
 	if strings.Contains(m[0], "it redirects") {
 		response = access.Foreign{Address: m[1], Content: access.Redirect, RedirectHost: m[2]}
 	}

@@ -3,7 +3,6 @@ package access
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 
 	"github.com/ktriage/ktriage/collectors"
 )
@@ -55,14 +54,14 @@ func (f Foreign) Gap() *collectors.Gap {
 }
 
 func (f Foreign) isLoginPage() bool {
-	return f.Content == Redirect || (f.Content == HTMLPage && f.Status < http.StatusMultipleChoices)
+	return f.Content == Redirect || (f.Content == HTMLPage && f.Status < 300)
 }
 
 func (f Foreign) suspect() string {
 	switch {
 	case f.isLoginPage():
 		return "a proxy's login page"
-	case f.Status < http.StatusMultipleChoices, f.Status == http.StatusNotFound:
+	case f.Status < 300, f.Status == 404:
 		return "a proxy or another service"
 	}
 	return "a proxy"
@@ -72,13 +71,13 @@ const checkAddress = "check the server address in the kubeconfig: kubectl config
 
 func (f Foreign) nextStep() string {
 	switch {
-	case f.isLoginPage(), f.Status == http.StatusUnauthorized:
+	case f.isLoginPage(), f.Status == 401:
 		return "log in to the proxy again, or use a kubeconfig that bypasses it"
-	case f.Status == http.StatusForbidden:
+	case f.Status == 403:
 		return "check that you are logged in to the proxy or VPN, and that it admits this machine and user"
-	case f.Status == http.StatusProxyAuthRequired:
+	case f.Status == 407:
 		return "check the proxy's credentials in HTTPS_PROXY or in the kubeconfig's proxy-url"
-	case f.Status == http.StatusTooManyRequests:
+	case f.Status == 429:
 		return "wait for the proxy's rate limit to end, and repeat the command with a lower --max-qps"
 	}
 	return checkAddress
