@@ -16,8 +16,9 @@ var MemberRemove = Recipe{
 	ID:    edit.RemoveMember,
 	Title: "remove an etcd member whose node is gone",
 	Doc: `Saves a snapshot and removes the member in --members, given by name or ID. It refuses
-if the member responds, if its peers still receive traffic from it, or if the others
-have no quorum. If the node still exists, run etcd-member-replace there instead.`,
+if the member responds, if its peers still receive traffic from it, if its kubelet keeps
+starting it, or if the others have no quorum. If the node still exists, run
+etcd-member-replace there instead.`,
 	Window: peerWindow,
 	facts:  membershipFacts,
 	plan:   planRemoval,
@@ -39,6 +40,10 @@ func planRemoval(p *planner) error {
 	if p.status(m.Name).MemberID == m.ID {
 		return refusef("if it is corrupt, run ktriage fix "+string(edit.ReplaceMember)+" on its node; to retire it, stop its etcd first",
 			"%s responds: only a member that is down is removed", m.Name)
+	}
+	if m.Waiting != "" && !m.ReadinessStale && !p.Options.AssumeDown {
+		return refusef("run ktriage doctor --ssh to see what stops it; if its node is gone nevertheless, add --assume-down",
+			"%s may return with its data: its kubelet keeps starting it (%s)", m.Name, m.Waiting)
 	}
 	if err := p.takeSubject(Subject{Name: m.Name, PeerURLs: m.PeerURLs, ID: hex64(m.ID)}); err != nil {
 		return err

@@ -29,6 +29,10 @@ const (
 	Unrelated Kind = "unrelated"
 )
 
+// LosesData reports whether the effect gives up an etcd member or its data. The planner offers such a remedy only with
+// evidence that the data is lost already.
+func (k Kind) LosesData() bool { return k == Restore || k == RemoveMember || k == RebuildMember }
+
 // All lists the effects.
 func All() []Kind {
 	return []Kind{

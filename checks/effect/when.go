@@ -7,12 +7,10 @@ type When string
 // The conditions.
 const (
 	QuorumHolds  When = "quorum-holds"
-	QuorumGone   When = "quorum-gone"
 	TimedOut     When = "timed-out"
 	Unauthorized When = "unauthorized"
 	Forbidden    When = "forbidden"
 	DiskSound    When = "disk-sound"
-	NodeGone     When = "node-gone"
 	// ServersHaveRoom is the condition of a remedy that lets a client send more requests.
 	ServersHaveRoom When = "servers-have-room"
 	// StoppableJob is the condition for stopping a systemd service. ktriage fix unit checks it before it stops one.
@@ -37,11 +35,9 @@ const (
 
 var clauses = map[When]string{
 	QuorumHolds:  "the other members have quorum",
-	QuorumGone:   "no quorum of healthy members can be recovered",
 	TimedOut:     "the call times out",
 	Unauthorized: "requests get 401",
 	Forbidden:    "requests get 403",
-	NodeGone:     "its node is gone for good or will never join",
 	DiskSound:    "there were no disk or file system errors since the node booted",
 
 	ServersHaveRoom: "the API server and etcd can take more requests",

@@ -37,10 +37,13 @@ var MemberUnreachable = &checks.Check{
 		},
 		{Title: "show the status of every member", Command: "{ktriage etcd status}", Risk: checks.ReadOnly},
 		previewRemoval,
-		previewIfDamaged,
+		previewOnItsNode,
 	},
 	Run: memberUnreachable,
 }
+
+// NodeDeleted is attached to the finding about a member whose Node no longer exists.
+type NodeDeleted struct{}
 
 // membersSource is where the severities come from: a member that is down is a
 // warning upstream; when it leaves no member to spare, the next failure, or a
@@ -75,11 +78,9 @@ func memberUnreachable(p *checks.Pass) {
 			}
 			switch {
 			case hasLostItsNode(p, list, m.Name):
-				v.Note(checks.NoteReason, "the cluster has no Node for this member any more").Remedy(removeMember)
+				v.Note(checks.NoteReason, "the cluster has no Node for this member any more").Remedy(removeMember).Attach(NodeDeleted{})
 			case c.FailureKind == collectors.NoRoute || c.FailureKind == collectors.NoReaction:
-				removal := removeMember
-				removal.Then = true
-				v.Remedy(reviveNode).Remedy(removal)
+				v.Remedy(reviveNode).Remedy(removeMember)
 			}
 			if !c.Since.IsZero() {
 				timeline.Since(v, c.Since).Saw(etcd.Reached, "down", "since "+c.Since.UTC().Format(time.RFC3339), "", "").

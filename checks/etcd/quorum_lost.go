@@ -47,13 +47,12 @@ var quorumLostRemedies = []checks.Remedy{
 		Title:   "verify a snapshot and print its restore runbook",
 		Command: "{restore-runbook}",
 		Risk:    checks.Safe,
-		If:      "a majority of the etcd members is permanently lost", Where: effect.ControlPlaneNode,
+		Where:   effect.ControlPlaneNode,
 	},
 	{
 		Title: "restore a snapshot only as a last resort; this is one step of the " +
 			"distribution's procedure",
 		Command: "{restore-etcd}",
-		If:      "a majority of the etcd members is permanently lost",
 		Risk:    checks.Dangerous,
 	},
 }

@@ -11,7 +11,6 @@ import (
 var (
 	previewRemoval = checks.Remedy{
 		Title:  "preview the member's removal",
-		When:   effect.NodeGone,
 		Action: command.RecipeWith(edit.RemoveMember, edit.RecipeOptions{Members: []string{"{member}"}}).DryRun(),
 		Risk:   checks.Safe,
 		Role:   checks.Inspect,
@@ -24,10 +23,9 @@ var (
 		Where:  effect.Described,
 		Role:   checks.Inspect,
 	}
-	// previewIfDamaged is previewReplacement for a finding that names a member and shows no damage.
-	previewIfDamaged = checks.Remedy{
+	// previewOnItsNode is previewReplacement for a finding that names a member.
+	previewOnItsNode = checks.Remedy{
 		Title:  "preview rebuilding this etcd member from the other members",
-		If:     "the member's data is damaged",
 		Action: command.ReplaceMember().DryRun(),
 		Risk:   checks.Safe,
 		Where:  effect.Node,
@@ -44,7 +42,6 @@ var (
 	removeMember = checks.Remedy{
 		Title:  "remove the member from etcd, so that a new node can take its place",
 		Action: command.RecipeWith(edit.RemoveMember, edit.RecipeOptions{Members: []string{"{member}"}}),
-		When:   effect.NodeGone,
 		Risk:   checks.Disruptive, Effect: effect.RemoveMember,
 	}
 )

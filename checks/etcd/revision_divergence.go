@@ -37,16 +37,9 @@ var RevisionDivergence = &checks.Check{
 			Role:   checks.Inspect,
 		},
 		previewReplacement,
-		replaceOdd,
-		ifHashesDiffer(replaceByHand),
+		replaceOdd, // not by hand: the gauges of a stalling member can be stale, and only the recipe compares the hashes
 	},
 	Run: revisionDivergence,
-}
-
-// ifHashesDiffer guards a step that does not compare them itself. The gauges of a stalling member can be stale in both samples.
-func ifHashesDiffer(r checks.Remedy) checks.Remedy {
-	r.If = "the member's hash differs from the majority's"
-	return r
 }
 
 // revisionSlack is how far a status may be off by itself: it reads revision and

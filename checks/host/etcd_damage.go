@@ -15,8 +15,8 @@ func reportDamage(p *checks.Pass, n host.Node) (isDamaged bool) {
 		return false
 	}
 	rebuild := rebuildFromPeers
-	rebuild.Unless, rebuild.Cost = "", effect.Harmless
-	restore := checks.Remedy{Title: "verify a snapshot and print its restore runbook", Command: "{restore-runbook}", When: effect.QuorumGone, Risk: checks.Safe}
+	rebuild.Cost = effect.Harmless
+	restore := checks.Remedy{Title: "verify a snapshot and print its restore runbook", Command: "{restore-runbook}", Risk: checks.Safe}
 	v := p.Critical(roleTarget(p, host.Etcd), "not running: the bbolt database file in %s is corrupt", data.Path).
 		Note(checks.NoteReason, "ktriage read the file, and found this: %s", oneLine(data.Damage)).
 		Blames(condition.DataCorrupt).With(condition.Path, data.Path).Mark(roleMarks(n, host.Etcd)...).OnlyRemedy(rebuild, restore)

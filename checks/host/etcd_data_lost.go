@@ -42,7 +42,6 @@ var EtcdDataLost = &checks.Check{
 			Title:   "verify a snapshot and print its restore runbook",
 			Command: "{restore-runbook}",
 			Risk:    checks.Safe,
-			If:      "no other member has the data",
 		},
 	},
 	Run: etcdDataLost,
@@ -63,7 +62,7 @@ var (
 	}
 	rebuildFromPeers = checks.Remedy{
 		Title:  "rebuild the etcd member from the other members; the command shows its plan first",
-		Action: command.ReplaceMember(), When: effect.QuorumHolds, Unless: "its data disk is only unmounted",
+		Action: command.ReplaceMember(), When: effect.QuorumHolds,
 		Risk: checks.Disruptive, Where: effect.Node,
 	}
 	bringData = checks.Remedy{

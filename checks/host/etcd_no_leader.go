@@ -39,17 +39,14 @@ var noLeaderRemedies = []checks.Remedy{
 		Where:   effect.Described,
 	},
 	{
-		Title:   "read the recovery procedure",
+		Title:   "read how to get the quorum back",
 		Command: `ktriage explain etcd-quorum-lost`,
 		Risk:    checks.ReadOnly,
-		If:      "a majority of the etcd members is permanently lost",
-		Effect:  effect.Restore,
 	},
 	{
 		Title:   "verify a snapshot and print its restore runbook",
 		Command: "{restore-runbook}",
 		Risk:    checks.Safe,
-		If:      "a majority of the etcd members is permanently lost",
 	},
 }
 
@@ -76,8 +73,7 @@ func awaitedMember(started []string) []checks.Remedy {
 	if restore, ok := survivor.Command(started, survivor.Copy); ok {
 		remedies = append(remedies, checks.Remedy{
 			Title:   "save this member's data, and print the commands that restore it without the added member",
-			If:      "the added member cannot be started",
-			Command: restore, Then: true, Risk: checks.Safe, Where: effect.Node,
+			Command: restore, Risk: checks.Safe, Where: effect.Node,
 		})
 	}
 	return remedies

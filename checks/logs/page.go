@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -131,6 +132,9 @@ func writeRemedies(b *strings.Builder, rs []interpret.Remedy) {
 		byHand := i > 0 && r.Command == "" && r.Effect != "" && r.Effect == rs[i-1].Effect && strings.Contains(rs[i-1].Command, "ktriage fix ")
 		if byHand {
 			title = "if you cannot use that command, " + title
+		}
+		if r.Effect == effect.Restore { // a report offers it only then
+			title = "if a majority of the members has lost its data, " + title
 		}
 		switch {
 		case r.Risk == interpret.Dangerous:

@@ -64,6 +64,8 @@ func (c Choice) Steps() []advice.Step {
 	}
 	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
 	switch located := c.Certainty == Located; {
+	case len(repairs) > 1 && best[0].Line.Text == "" && !best[0].Line.Effect.LosesData() && repairs[1][0].Line.Effect.LosesData():
+		return slices.Concat(best, alternative(repairs[1]), end) // only a person can try the gentler repair
 	case c.Certainty >= Likely && len(repairs) > 1 && !advice.StartsWithCommand(best) && isSecondChoice(repairs[1][0]):
 		return slices.Concat(best, alternative(repairs[1]), end)
 	case c.Certainty >= Likely && edit.RevertOf(best[0].Action) != nil: // it shows its diff, and asks

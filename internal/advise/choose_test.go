@@ -19,7 +19,7 @@ func TestChoose(t *testing.T) {
 		"fix":  {Command: "kubectl uncordon a", Risk: checks.Disruptive, Cost: effect.Harmless},
 		"edit": {Command: "vi a", Risk: checks.Disruptive}, "wipe": {Command: "rm a", Risk: checks.Dangerous},
 		"then": {Command: "sync", Risk: checks.Disruptive, Then: true}, "last": {Command: "exit", Risk: checks.Disruptive, Then: true},
-		"if-a": {Command: "a", Risk: checks.Disruptive, If: "a"}, "if-b": {Command: "b", Risk: checks.Disruptive, When: effect.QuorumGone},
+		"if-a": {Command: "a", Risk: checks.Disruptive, If: "a"}, "if-b": {Command: "b", Risk: checks.Disruptive, When: effect.QuorumHolds},
 		"blank": {Command: "cat {snapshot}", Risk: checks.Disruptive},
 		"get":   look("kubectl get lease a -o yaml"), "open": {Command: "kubectl edit lease a", Risk: checks.Disruptive},
 		"verify": {Command: "true", Risk: checks.ReadOnly, Role: checks.Verify},

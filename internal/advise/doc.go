@@ -23,6 +23,9 @@
 // object that nothing ties to the failure, a guess among equal suspects, and dangerous steps for an unconfirmed cause.
 // Each rejection has a reason.
 //
+// A step that loses data, by effect.Kind.LosesData, needs evidence that its members cannot return with their own.
+// recovery.ReviewLoss is the one rule for that, so such a remedy has no condition about it.
+//
 // # Rank and choose
 //
 // The kind of evidence, [advice.Basis], ranks the steps. Steps with the same basis keep the order of their proposer.

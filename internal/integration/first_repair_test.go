@@ -15,7 +15,6 @@ func TestTheFirstRepairLosesTheLeast(t *testing.T) {
 	const fromSurvivor = "ktriage etcd restore-runbook /root/etcd-current/db --members cp-1"
 	for name, want := range map[string]string{
 		"two-members-corrupt":           fromSurvivor,
-		"survivor-with-changed-probe":   fromSurvivor,
 		"all-certificates-expired":      "ktriage fix credentials --renew --ssh=cp-1,cp-2,cp-3",
 		"scheduler-config-outdated":     "ktriage fix component-config kube-scheduler --set apiVersion=kubescheduler.config.k8s.io/v1 --ssh=cp-1",
 		"scheduler-lacks-profile":       "ktriage fix component-config kube-scheduler --append 'profiles=schedulerName: default-scheduler' --ssh=cp-1",
@@ -32,6 +31,18 @@ func TestTheFirstRepairLosesTheLeast(t *testing.T) {
 				t.Errorf("want the first repair to end in %q, got %+v", want, steps)
 			}
 		})
+	}
+}
+
+// The survivor's node does not show why its peers are silent, and an earlier edit of its probe is not the cause.
+func TestASurvivorAloneGetsNoRestore(t *testing.T) {
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, "testdata/episodes/survivor-with-changed-probe.tar.gz", &r)
+	steps := r.Problems[0].Steps()
+	isRepair := func(s report.Remedy) bool { return s.Role == checks.Repair }
+	if steps[0].Command != "ktriage doctor --ssh=cp-1,cp-2,cp-3" || slices.ContainsFunc(steps, isRepair) {
+		t.Errorf("want a run over SSH, and no repair; got %+v", steps)
 	}
 }
 

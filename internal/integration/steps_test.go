@@ -99,7 +99,7 @@ func TestStepsFitTheFault(t *testing.T) {
 		{"webhook-no-endpoints", `^: ktriage fix object \S+ --append .*NotIn, values: \["shop"\]}'\n: \n: ktriage doctor --wait`, "edit "}, // it rejects its own pods
 		{"kubeadm/webhook-uninstalled-probed", `^: ktriage fix object \S+ --delete\n: \n: ktriage doctor --wait`, "edit "},
 		{"webhook-too-slow", `failed calling webhook`, "failurePolicy"},
-		{"etcd-node-cut-off", `etcd-member-remove --members [0-9a-f]+`, "etcd status"},
+		{"etcd-node-cut-off", `^: ktriage doctor --ssh=cp-1,cp-2,cp-3\n`, "member-remove"},
 		{"chronic/scheduler-port-taken", `--wait 5m --wait-for host-port-taken`, "--despite"},
 		{"kcm-throttled", `fix manifest kube-controller-manager --set-flag kube-api-qps=40 `, "vi "},
 		{"etcd-leader-down", `crictl`, "member-remove"},

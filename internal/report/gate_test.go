@@ -69,11 +69,11 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			want:  []string{"since the node booted, remount"},
 		},
 		{
-			name: "a member that sees no majority may restore", cases: []string{bases + "node", lost},
-			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"can count on only 1", "restore-runbook"},
+			name: "a member that sees no majority looks at the others first", cases: []string{bases + "node", lost},
+			run: []checks.ID{"host-etcd-no-leader"}, want: []string{"can count on only 1", "doctor --ssh"}, forbid: []string{"restore-runbook"},
 		},
 		{
-			name: "unless the others have a leader", cases: []string{bases + "kubeadm3", bases + "node", lost},
+			name: "it is isolated if the others have a leader", cases: []string{bases + "kubeadm3", bases + "node", lost},
 			run:  []checks.ID{"host-etcd-no-leader", "etcd-quorum-lost"},
 			want: []string{"is isolated", "has a leader", "-connect 10.0.0.2:2380"}, forbid: []string{"restore", "can count on only 1"},
 		},
@@ -84,7 +84,8 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 			extra: observed(condition.DataCorrupt, nil,
 				checks.Remedy{Title: "rebuild", Command: "{replace-member}", Risk: checks.Safe},
 				checks.Remedy{Title: "restore", Command: "{restore-runbook}", Risk: checks.Safe}),
-			want: []string{"restore-runbook", "etcd has no quorum"}, forbid: []string{"etcd-member-replace", "has quorum"},
+			want:   []string{"etcd is running on cp-2 and cp-3", "etcd has no quorum"},
+			forbid: []string{"restore-runbook", "etcd-member-replace", "has quorum"},
 		},
 		{
 			name: "an OIDC issuer is added with its other flags", cases: []string{bases + "kubeadm3", drift},

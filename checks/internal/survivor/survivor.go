@@ -40,7 +40,6 @@ func Remedies(remedies []checks.Remedy, members []string, node string, method Me
 	remedies[i] = checks.Remedy{
 		Title:   "save the surviving member's data, and print the commands that restore it without the lost members",
 		Command: restore,
-		If:      "the other members cannot be started again",
 		Unless:  "a backup was saved after that member had lost contact with them",
 		Risk:    checks.Safe, Where: effect.Node, On: node,
 	}

@@ -21,6 +21,8 @@ type Advice struct {
 	StartsEmptyEtcd bool
 	// Rejoins says that it belongs to the problem that reports the split, and names the side to join.
 	Rejoins bool
+	// Loss is the decision of [ReviewLoss], for an effect that loses data.
+	Loss Loss
 }
 
 // RunEvidence is what a run observed, as far as it bears on the remedies of one problem. A zero field was not
@@ -59,6 +61,8 @@ type Veto struct {
 	Instead   checks.Remedy // zero if the problem's other remedies suffice
 	// OnlyByHand says that the recipe for the same repair removes the danger.
 	OnlyByHand bool
+	// Loss is set if the veto is that of [ReviewLoss].
+	Loss *Loss
 }
 
 // ReviewAdvice returns the veto against a remedy whose precondition the evidence contradicts.
@@ -85,6 +89,10 @@ func ReviewAdvice(a Advice, e RunEvidence) (v Veto, vetoed bool) {
 		v = Veto{Why: "the members form more than one cluster", Instead: compareClusters}
 	default:
 		v = e.reviewEtcdAdvice(a)
+		// A member that rejoins is shown to be in another cluster, which no gentler repair ends.
+		if (v.Why == "" || v.OnlyByHand) && a.Loss.Objection != "" && !a.Rejoins {
+			v = Veto{Why: a.Loss.Objection, Loss: &a.Loss}
+		}
 	}
 	if v.What = what; v.OnlyByHand {
 		v.What += " by hand"

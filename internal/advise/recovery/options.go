@@ -142,6 +142,9 @@ func (s Survey) withoutQuorum() (options []Option) {
 	if o, ok := s.bringBack(); ok {
 		options = append(options, o)
 	}
+	if s.reviewRestore().IsNeedless() {
+		return options
+	}
 	const ifLost = "if a majority cannot return, "
 	if newest, revision, ok := s.newest(); ok {
 		return append(options, Option{

@@ -90,6 +90,9 @@ func New(e Evidence, o Options) (*Runbook, error) {
 		record.SHA256 == e.SHA256 && record.Members == staticetcd.InitialCluster(r.Members) {
 		r.Continues, r.Stamp, r.Bump = true, record.Stamp, record.Bump
 	}
+	if v := e.CheckRestore(); v != nil && !r.Continues {
+		return nil, usererr.Hint(v, recovery.Hint(v.Options...))
+	}
 	r.addWarnings()
 	return r, nil
 }

@@ -38,7 +38,7 @@ func (x Situation) Fit(proposals []advice.Proposal) ([]advice.Step, Refusals) {
 			f.reject(s, "it would make a rejected repair by hand, without its guards")
 		}
 	}
-	steps := withoutBareRestore(kept)
+	steps := f.withLooks(withoutBareRestore(kept))
 	refusals := Refusals{Rejected: f.rejected, Vetoes: vetoesToReport(steps, f.withheld)}
 	if x.At.Kind.Managed() && len(proposals) > 0 && len(steps) == 0 {
 		steps = append(steps, x.supportStep())
@@ -56,6 +56,8 @@ type fitting struct {
 	steps    []advice.Step
 	withheld []withheldStep
 	rejected []advice.Rejection
+	// looks get the evidence that withheld steps lack.
+	looks []advice.Step
 
 	// isRepairOffered says that the last repair was accepted, so that a remedy with Then can complete it.
 	isRepairOffered bool
@@ -94,9 +96,20 @@ func (f *fitting) add(p advice.Proposal) {
 
 // passesReview completes a step, or rejects it and adds the step that its veto offers instead.
 func (f *fitting) passesReview(s *advice.Step) bool {
-	veto, isVetoed := f.review(s, f.evidence)
+	var loss recovery.Loss
+	if s.Line.Effect.LosesData() {
+		loss = f.reviewLoss(*s, f.evidence)
+	}
+	veto, isVetoed := f.review(s, f.evidence, loss)
 	if !isVetoed {
+		f.offerStartOfMachines(loss.Vanished, *s)
 		return true
+	}
+	if veto.Loss != nil && loss.Unproven {
+		if look, applies := f.lookAtMembers(loss.Unseen); applies {
+			look.Grounds = s.Grounds
+			f.looks = advice.Add(f.looks, look)
+		}
 	}
 	f.withheld = append(f.withheld, withheldStep{*s, veto})
 	f.reject(*s, veto.Why)
@@ -106,6 +119,35 @@ func (f *fitting) passesReview(s *advice.Step) bool {
 	}
 	return false
 }
+
+// offerStartOfMachines puts the gentler repair before one that gives up machines, unless a remedy has done so.
+func (f *fitting) offerStartOfMachines(nodes []string, lossy advice.Step) {
+	if len(nodes) == 0 || !isRepair(lossy) || slices.ContainsFunc(f.steps, isRepair) {
+		return
+	}
+	if start, applies := f.startMachines(nodes); applies {
+		start.Grounds = lossy.Grounds
+		f.steps = append(f.steps, start)
+	}
+}
+
+// withLooks adds the steps that get the evidence for a withheld repair. They come first if no repair is left.
+func (f *fitting) withLooks(steps []advice.Step) (all []advice.Step) {
+	ordered := slices.Concat(f.looks, steps)
+	if slices.ContainsFunc(steps, isRepair) {
+		ordered = slices.Concat(steps, f.looks)
+	}
+	for _, s := range ordered {
+		if isRepair(s) || len(f.looks) == 0 {
+			all = append(all, s)
+		} else {
+			all = advice.Add(all, s)
+		}
+	}
+	return all
+}
+
+func isRepair(s advice.Step) bool { return s.Role == checks.Repair }
 
 func (f *fitting) accept(s advice.Step) {
 	if s.Then { // two repairs may end with the same step

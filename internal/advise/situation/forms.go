@@ -18,7 +18,7 @@ type withheldStep struct {
 // sameRepair reports whether two steps are forms of one repair, such as a recipe and its manual procedure. The other
 // effects each cover several different repairs.
 func sameRepair(a, b advice.Step) bool {
-	return a.Line.Effect == b.Line.Effect && slices.Contains([]effect.Kind{effect.Restore, effect.RemoveMember, effect.RebuildMember}, a.Line.Effect)
+	return a.Line.Effect == b.Line.Effect && a.Line.Effect.LosesData()
 }
 
 // withoutManualForms removes the steps, with their further parts, that would make a withheld repair without its guards.
@@ -48,13 +48,19 @@ func withoutBareRestore(steps []advice.Step) []advice.Step {
 }
 
 // vetoesToReport lists each veto once. It leaves out one against the manual form of a repair whose recipe is suggested,
-// which would read as advice against that step.
+// which would read as advice against that step. It also leaves out those that the operator has no use for.
 func vetoesToReport(steps []advice.Step, withheld []withheldStep) (vetoes []recovery.Veto) {
 	for _, w := range withheld {
 		replaced := w.veto.OnlyByHand && slices.ContainsFunc(steps, func(s advice.Step) bool { return sameRepair(s, w.step) })
-		if !replaced && !slices.Contains(vetoes, w.veto) {
+		isUnjustifiedPreview := w.veto.Loss != nil && !isRepair(w.step)
+		isUnproven := w.veto.Loss != nil && w.veto.Loss.Unproven
+		isNeedlessRestore := w.step.Line.Effect == effect.Restore && !isUnproven && slices.ContainsFunc(steps, rebuildsMember)
+		isListed := slices.ContainsFunc(vetoes, func(v recovery.Veto) bool { return v.What == w.veto.What && v.Why == w.veto.Why })
+		if !replaced && !isUnjustifiedPreview && !isNeedlessRestore && !isListed {
 			vetoes = append(vetoes, w.veto)
 		}
 	}
 	return vetoes
 }
+
+func rebuildsMember(s advice.Step) bool { return s.Line.Effect == effect.RebuildMember }

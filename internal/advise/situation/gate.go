@@ -17,9 +17,9 @@ import (
 const keepSettings = "; before you do, copy any encryption, service account and etcd flags that were set by hand into kubeadm's configuration"
 
 // review returns the veto against a step, or completes the step.
-func (x Situation) review(s *advice.Step, e recovery.RunEvidence) (recovery.Veto, bool) {
+func (x Situation) review(s *advice.Step, e recovery.RunEvidence, loss recovery.Loss) (recovery.Veto, bool) {
 	a := recovery.Advice{
-		Effect: s.Line.Effect, Guarded: len(s.Line.Calls) > 0, FollowsRepair: s.Then,
+		Effect: s.Line.Effect, Loss: loss, Guarded: len(s.Line.Calls) > 0, FollowsRepair: s.Then,
 		Continues: x.Finding.Observation.Kind == condition.RecoveryUnfinished, StartsEmptyEtcd: x.startsEmptyEtcd(*s, e),
 	}
 	if x.alsoRestartsEtcd(*s, e) {

@@ -29,7 +29,7 @@ func FindLoneMember(views []*collectors.Snapshot, findings []checks.Finding) *Lo
 	var member *LoneMember
 	var name string
 	for _, view := range views {
-		if record, _ := healthy.Given.One(view); hadSeveralMembers(record) {
+		if record, _ := healthy.Given.One(view); recordedMembers(record) > 1 {
 			return nil
 		}
 		n, gap := host.Nodes.One(view)
@@ -60,10 +60,10 @@ func comparesMembers(s advice.Step) bool {
 	return len(s.Line.Calls) == 1 && s.Line.Calls[0].Is("etcd", "status") && s.Line.Calls[0].Has("hash")
 }
 
-// hadSeveralMembers reports whether a healthy run saw more than one etcd. The record may be nil.
-func hadSeveralMembers(record *healthy.Record) bool {
+// recordedMembers counts the etcd members that a healthy run saw. The record may be nil.
+func recordedMembers(record *healthy.Record) int {
 	if record == nil {
-		return false
+		return 0
 	}
 	members := map[string]bool{}
 	for _, part := range record.Setup.Parts {
@@ -71,5 +71,5 @@ func hadSeveralMembers(record *healthy.Record) bool {
 			members[part.Name] = true
 		}
 	}
-	return len(members) > 1
+	return len(members)
 }

@@ -46,7 +46,7 @@ func TestARestartThatIncludesEtcdKeepsItsQuorum(t *testing.T) {
 	} {
 		x := Situation{Run: Run{Snapshot: empty}, At: command.Place{Kind: cluster.Identity{Distribution: tc.distribution}}}
 		step, _ := x.Step(checks.Remedy{Title: "restart it", Command: tc.command, Risk: checks.Disruptive})
-		if veto, vetoed := x.review(&step, recovery.RunEvidence{Members: 3, Voters: 3, Member: tc.member, Down: tc.down}); vetoed != tc.vetoed {
+		if veto, vetoed := x.review(&step, recovery.RunEvidence{Members: 3, Voters: 3, Member: tc.member, Down: tc.down}, recovery.Loss{}); vetoed != tc.vetoed {
 			t.Errorf("%+v: got %+v", tc, veto)
 		}
 	}

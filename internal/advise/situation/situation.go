@@ -17,6 +17,9 @@
 //   - Whatever may start an etcd that has lost its data and lists only itself.
 //   - stop-listener, if a running control-plane component holds the port.
 //
+// A step that loses data (restore, remove-member, rebuild-member) also needs evidence that nothing gentler works. members.go
+// gives each member its state, and [recovery.ReviewLoss] decides. Without that evidence, the step that gets it takes its place.
+//
 // A recipe is suggested only if its planner and guards accept what the diagnosis collected. Its command gets --etcd-via
 // exec, --allow-single-member or --allow-down where needed. Encryption settings, keys, issuers and CAs are added to
 // replicas that lack them, never dropped.

@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -92,10 +91,10 @@ func decided(s *collectors.Snapshot, findings []checks.Finding, root checks.Find
 	out := map[effect.When]bool{}
 	switch {
 	case e.Members == 1 && e.Voters == 1:
-		out[effect.QuorumHolds], out[effect.QuorumGone] = false, true
+		out[effect.QuorumHolds] = false
 	case e.Quorum != "":
-		out[effect.QuorumHolds], out[effect.QuorumGone] = true, false
-	case e.QuorumLost: // whether the others come back is not known
+		out[effect.QuorumHolds] = true
+	case e.QuorumLost:
 		out[effect.QuorumHolds] = false
 	}
 	if timedOut, known := callTimedOut(root); known {
@@ -116,10 +115,6 @@ func decided(s *collectors.Snapshot, findings []checks.Finding, root checks.Find
 	unauthorized, forbidden := has("401", condition.CertExpired), has("403", condition.RBACDenied)
 	if unauthorized || forbidden || root.Observation.Kind == condition.APIUnreachable {
 		out[effect.Unauthorized], out[effect.Forbidden] = unauthorized, forbidden
-	}
-	members, _ := etcd.Members.One(s)
-	if slices.ContainsFunc(members.Members, func(m etcd.Member) bool { return m.Name == e.Member && m.Waiting != "" }) {
-		out[effect.NodeGone] = false // its kubelet keeps starting it
 	}
 	if k, gap := host.Kernels.One(s); gap == nil && len(k.Disk) > 0 {
 		out[effect.DiskSound] = false // a clean log proves nothing: the kernel overwrites its oldest lines

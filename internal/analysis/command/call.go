@@ -97,6 +97,7 @@ func (p Place) flags(c Call) Args {
 
 // call returns a run of ktriage, or what takes its place where ktriage cannot reach etcd.
 func (r *renderer) call(c Call) string {
+	r.Effect = cmp.Or(c.loss(), r.Effect)
 	if c.NeedsEtcd() && !r.EtcdReached {
 		if template, replaced := r.profile().WithoutEtcdAccess(r.situation(), c[:min(2, len(c))]); replaced {
 			r.Substitute = true

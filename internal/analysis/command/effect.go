@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // effects holds the words that have an effect on every distribution. Its keys are those of a dictionary.
@@ -18,6 +19,19 @@ var effects = map[string]effect.Kind{
 
 func effectOf(word, firstArgument string) effect.Kind {
 	return cmp.Or(effects[word+" "+firstArgument], effects[word])
+}
+
+// loss returns the effect of a call that loses data, or "". No remedy has to declare it.
+func (c Call) loss() effect.Kind {
+	switch {
+	case c.Recipe() == edit.RemoveMember:
+		return effect.RemoveMember
+	case c.Recipe() == edit.ReplaceMember:
+		return effect.RebuildMember
+	case c.Is("fix", edit.RestoreCommand), c.Is("etcd", "restore-runbook"):
+		return effect.Restore
+	}
+	return ""
 }
 
 // restartsOf returns the programs that a word restarts.

@@ -144,9 +144,9 @@ func (m Match) Remedies() []Remedy {
 			}
 		}
 	}
-	// What applies only without a quorum is the last resort, however harmless its command.
-	gone := func(r Remedy) bool { return r.When == effect.QuorumGone }
-	return slices.Concat(slices.DeleteFunc(slices.Clone(out), gone), slices.DeleteFunc(out, func(r Remedy) bool { return !gone(r) }))
+	// A restore is the last resort, however harmless its command.
+	restores := func(r Remedy) bool { return r.Effect == effect.Restore }
+	return slices.Concat(slices.DeleteFunc(slices.Clone(out), restores), slices.DeleteFunc(out, func(r Remedy) bool { return !restores(r) }))
 }
 
 // hasOwnRepair reports whether the message points to its cause, and has a repair that the check's other messages lack.

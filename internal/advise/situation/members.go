@@ -1,0 +1,298 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
+	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/connection"
+	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/routes"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/analysis/healthy"
+	"github.com/ktriage/ktriage/internal/analysis/impact"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/model/trait"
+)
+
+// A sighting is all that a run saw of one etcd member, from any viewpoint.
+type sighting struct {
+	name, node, address string // each may be empty
+	isLearner           bool
+
+	answers     bool // ktriage or a peer reached it
+	isMissed    bool // a peer could not reach it
+	hasProcess  bool
+	hostAnswers bool // its machine accepted or refused a connection
+	lacksSSH    bool // its machine did not react to SSH
+	fault       string
+	// lossMeasured is set if the run itself found its data to be lost, and lossReported if a message or an exit says so.
+	lossMeasured, lossReported bool
+	// isAbandoned is set if it never started, or its Node was deleted.
+	isAbandoned bool
+}
+
+func (s *sighting) isCalled(names ...string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return n != "" && (n == s.name || n == s.node || n == s.address) })
+}
+
+func (s *sighting) state() recovery.MemberState {
+	m := recovery.MemberState{Name: cmp.Or(s.name, s.address), Node: s.node, Fault: s.fault}
+	switch {
+	case s.lossMeasured, s.lossReported && !s.answers: // a member that answers has survived its message
+		m.State = recovery.DataLost
+	case s.answers, s.hasProcess:
+		m.State = recovery.Running
+	case s.isAbandoned:
+		m.State = recovery.DataLost
+	case s.fault != "":
+		m.State = recovery.Blocked
+	case s.lacksSSH && s.isMissed && !s.hostAnswers:
+		m.State = recovery.Vanished
+	}
+	return m
+}
+
+// A roster holds the members that any source names.
+type roster []*sighting
+
+// find returns the member with any of some names or addresses, or nil.
+func (r roster) find(names ...string) *sighting {
+	if i := slices.IndexFunc(r, func(s *sighting) bool { return s.isCalled(names...) }); i >= 0 {
+		return r[i]
+	}
+	return nil
+}
+
+// add returns a member, which it adds unless another source has named it.
+func (r *roster) add(name, node, address string, otherAddresses ...string) *sighting {
+	s := r.find(append([]string{name, node, address}, otherAddresses...)...)
+	if s == nil {
+		s = new(sighting)
+		*r = append(*r, s)
+	}
+	s.name, s.node, s.address = cmp.Or(s.name, name), cmp.Or(s.node, node), cmp.Or(s.address, address)
+	return s
+}
+
+// views returns every snapshot of the run.
+func (r Run) views() []*collectors.Snapshot {
+	return slices.Concat([]*collectors.Snapshot{r.Snapshot}, r.NodeViews)
+}
+
+// roster returns the members of the finding's etcd. It is empty if only messages name any.
+func (x Situation) roster() (members roster) {
+	if etcd.MarkedStore(x.Finding.Marks) != "" { // the facts are about the main etcd
+		return nil
+	}
+	for _, view := range x.views() {
+		x.addListed(&members, view)
+	}
+	for _, view := range x.views() {
+		x.addPeers(&members, view)
+	}
+	for _, view := range x.views() {
+		members.addLocal(view)
+	}
+	for _, view := range x.views() {
+		members.noteRoutes(view)
+	}
+	for _, f := range x.Findings {
+		_, node := diagnose.Locate(f)
+		if s := members.find(memberName(f), node); s != nil && etcd.MarkedStore(f.Marks) == "" {
+			s.note(f)
+		}
+	}
+	return members
+}
+
+// memberName returns the member that a finding's target names, or "".
+func memberName(f checks.Finding) string {
+	if f.Target.Component != collectors.Etcd {
+		return ""
+	}
+	return f.Target.Name
+}
+
+// addListed adds the members of etcd's own list or, without that, of its pods.
+func (x Situation) addListed(members *roster, view *collectors.Snapshot) {
+	list, _ := etcd.Members.One(view)
+	votes, gap := etcd.Votes.One(view)
+	if gap != nil { // an excerpt shows only some of them
+		return
+	}
+	for _, m := range list.Members {
+		address := routes.Host(m.Peer)
+		if !m.Started { // it may be a second record of a running member's machine
+			*members = append(*members, &sighting{name: m.Name, address: address, isLearner: m.Learner, isAbandoned: true})
+			continue
+		}
+		s := members.find(m.Name) // several members can share an address
+		if s == nil {
+			s = &sighting{name: m.Name, node: m.Node, address: address}
+			*members = append(*members, s)
+		}
+		s.isLearner = m.Learner
+		s.answers = s.answers || slices.Contains(votes.Answer, m.Name) || slices.Contains(votes.Silent, m.Name)
+		s.isMissed = s.isMissed || slices.Contains(votes.Down, m.Name)
+		s.hostAnswers = s.hostAnswers || (m.Waiting != "" && !m.ReadinessStale) // its kubelet keeps starting it
+	}
+	*members = members.withoutRepeatedRecords()
+}
+
+// withoutRepeatedRecords keeps one of the records that several views have of an unstarted member.
+func (r roster) withoutRepeatedRecords() (kept roster) {
+	for _, s := range r {
+		if !slices.ContainsFunc(kept, func(other *sighting) bool { return s.isAbandoned && other.name == s.name }) {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
+// addPeers adds the members that a node's etcd tries to reach.
+func (x Situation) addPeers(members *roster, view *collectors.Snapshot) {
+	peers, _ := host.Peers.One(view)
+	for _, peer := range peers {
+		s := members.add(peer.Name, "", routes.Host(peer.Addr))
+		s.answers = s.answers || peer.Failed == ""
+		s.isMissed = s.isMissed || peer.Failed != ""
+		s.isAbandoned = s.isAbandoned || s.name == ""
+	}
+}
+
+// addLocal adds what a node shows of its own member.
+func (r *roster) addLocal(view *collectors.Snapshot) {
+	n, away := host.Nodes.One(view)
+	if away != nil {
+		return
+	}
+	s := r.find(append([]string{n.Name, n.Flag(host.Etcd, "name", "")}, n.Addresses...)...)
+	switch {
+	case s != nil:
+		s.node = n.Name
+	case n.HasEtcd() || n.Service != nil && n.Service.Role.Whole():
+		s = r.add("", n.Name, "")
+	default:
+		return
+	}
+	s.hostAnswers = true
+	s.hasProcess = s.hasProcess || len(n.Of(host.Etcd)) > 0
+	health, _ := host.Health.One(view)
+	s.answers = s.answers || slices.ContainsFunc(health, func(e host.Endpoint) bool { return e.Role == host.Etcd && e.Status != 0 })
+	disks, _ := host.Storage.One(view)
+	s.lossMeasured = s.lossMeasured || (disks.Etcd != nil && disks.Etcd.Damage != "")
+}
+
+// noteRoutes records the machines that answered on any port.
+func (r roster) noteRoutes(view *collectors.Snapshot) {
+	for _, a := range routes.Of(view).Attempts {
+		if s := r.find(a.To, routes.Host(a.Addr)); s != nil && !a.Shared {
+			s.hostAnswers = s.hostAnswers || a.Works() || a.Failure == collectors.ConnRefused
+		}
+	}
+}
+
+// note records what a finding about the member or its node shows.
+func (s *sighting) note(f checks.Finding) {
+	if f.Has(host.NotVisited) && f.Gap != nil {
+		s.lacksSSH = slices.Contains([]collectors.Kind{collectors.NoRoute, collectors.NoReaction, collectors.GatewayError}, f.Gap.Kind)
+		s.hostAnswers = s.hostAnswers || f.Gap.Kind == collectors.ConnRefused
+	}
+	o := f.Observation
+	if o.State != condition.Present || o.Ended() {
+		return
+	}
+	s.isAbandoned = s.isAbandoned || checks.HasAttachment[etcdchecks.NodeDeleted](f)
+	switch {
+	case showsLoss(f, o.Kind):
+		s.lossMeasured = s.lossMeasured || !o.Logged
+		s.lossReported = true
+	case showsLoss(f, o.Blames):
+		s.lossReported = true
+	case stopsMember(f, o.Kind), stopsMember(f, o.Blames):
+		s.fault = cmp.Or(s.fault, string(f.Check))
+	}
+}
+
+// lostData are the conditions in which a member cannot serve its cluster with the data that it has.
+var lostData = []condition.Kind{condition.DataCorrupt, condition.DataLost, condition.MembershipMismatch, condition.MemberUnstarted}
+
+// showsLoss reports whether a condition of a finding shows that the finding's own member has lost its data.
+func showsLoss(f checks.Finding, k condition.Kind) bool {
+	says := f.Observation.Says
+	isVague := says != 0 && says < condition.Suggests
+	// Either side of a split may have the data to keep.
+	mayBeOfAnother := f.Has(impact.Witness) || f.Has(condition.Split)
+	return slices.Contains(lostData, k) && isAboutEtcd(f) && !isVague && !mayBeOfAnother && !isOnlyUnmounted(f, k)
+}
+
+// isOnlyUnmounted reports whether a member lacks its data because of a flag, and so has it again once that is corrected.
+func isOnlyUnmounted(f checks.Finding, k condition.Kind) bool {
+	return k == condition.DataLost && len(f.Values(condition.FlagName)) > 0
+}
+
+// stopsMember reports whether a condition of a finding explains why the member on the finding's node is silent.
+func stopsMember(f checks.Finding, k condition.Kind) bool {
+	if f.Observation.Logged && !f.Has(condition.Fatal) {
+		return false
+	}
+	blocksPeers := (k == condition.PortBlocked || k == condition.PathMTU) && slices.Contains(f.Values(condition.Server), string(connection.EtcdPeer))
+	isOwnFault := trait.ClassOf(k) == trait.Specific && trait.Has(k, trait.Local) && isAboutEtcd(f) && !slices.Contains(lostData, k)
+	stopsNode := trait.Has(k, trait.BlocksNode) && f.Status == checks.Critical
+	return blocksPeers || isOwnFault || stopsNode || isOnlyUnmounted(f, k)
+}
+
+func isAboutEtcd(f checks.Finding) bool {
+	programs, _ := diagnose.Locate(f)
+	return len(programs) == 0 || slices.ContainsFunc(programs, func(p condition.Program) bool { return p == condition.Etcd || p.Embeds() })
+}
+
+// voters returns the state of each voting member. Those that are only counted are unknown.
+func (x Situation) voters(members roster, e recovery.RunEvidence) (voters []recovery.MemberState) {
+	learners := 0
+	for _, s := range members {
+		if s.isLearner {
+			learners++
+		} else {
+			voters = append(voters, s.state())
+		}
+	}
+	if len(voters) == 0 {
+		return nil
+	}
+	count := max(len(voters), e.Members-learners)
+	if e.Voters == 0 || e.Emptied { // no member list, or that of a member which has forgotten its peers
+		for _, view := range x.views() {
+			record, _ := healthy.Given.One(view)
+			count = max(count, recordedMembers(record))
+		}
+	}
+	if e.Voters == 0 && !e.QuorumLost && count%2 == 0 { // --initial-cluster lacks the members that joined later
+		count++
+	}
+	return append(voters, make([]recovery.MemberState, count-len(voters))...)
+}
+
+// subject returns the member that a step on some nodes removes or rebuilds.
+func (x Situation) subject(members roster, nodes []string) recovery.MemberState {
+	_, node := diagnose.Locate(x.Finding)
+	s := members.find(memberName(x.Finding))
+	if s == nil {
+		s = members.find(node)
+	}
+	if len(nodes) == 1 && nodes[0] != node {
+		s = cmp.Or(members.find(nodes[0]), s)
+	}
+	if s == nil { // only the finding names it, as an alarm or a log does
+		s = &sighting{name: memberName(x.Finding), node: node}
+	}
+	if s.isCalled(memberName(x.Finding), node) || !slices.Contains(members, s) {
+		s.note(x.Finding)
+	}
+	return s.state()
+}
