@@ -12,6 +12,66 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
+// A consensus is what most of the members that answer say about Raft. The recipes and [MemberRestart] measure each member by it.
+type consensus struct {
+	leader, term uint64
+	committed    uint64 // the highest index of any
+}
+
+func consensusOf(states []etcd.State) (c consensus) {
+	most := 0
+	for _, st := range states {
+		c.committed = max(c.committed, st.RaftIndex)
+		agreeing := 0
+		for _, other := range states {
+			if st.Leader != 0 && other.Leader == st.Leader && other.Term == st.Term {
+				agreeing++
+			}
+		}
+		if agreeing > most {
+			most, c.leader, c.term = agreeing, st.Leader, st.Term
+		}
+	}
+	return c
+}
+
+// consensusAmong is consensusOf the members that answered.
+func consensusAmong(answers []collectors.Answer[etcd.State]) consensus {
+	var states []etcd.State
+	for _, a := range answers {
+		if a.Gap == nil {
+			states = append(states, a.Value)
+		}
+	}
+	return consensusOf(states)
+}
+
+// dissent says how a member disagrees about the leader or the term, as a predicate, or returns "".
+func (c consensus) dissent(st etcd.State) string {
+	switch {
+	case st.Leader == 0:
+		return "has no leader"
+	case st.Leader != c.leader:
+		return fmt.Sprintf("reports %s as leader, others %s", hex64(st.Leader), hex64(c.leader))
+	case st.Term != c.term:
+		return fmt.Sprintf("is in term %d, others in %d: an election is in progress", st.Term, c.term)
+	}
+	return ""
+}
+
+// lag says how a member is more than maxLag entries behind, as a predicate, or returns "".
+func (c consensus) lag(st etcd.State) string {
+	switch {
+	case c.committed-st.RaftIndex > maxLag:
+		return fmt.Sprintf("is %d entries behind", c.committed-st.RaftIndex)
+	case st.RaftIndex > st.AppliedIndex+maxLag:
+		return fmt.Sprintf("has %d entries to apply", st.RaftIndex-st.AppliedIndex)
+	}
+	return ""
+}
+
+func hasQuorum(sound, voters int) bool { return sound > voters/2 }
+
 // members demands that the cluster and its members are those of the plan, by
 // etcd's own list, and that no change of members is under way.
 func (g *gate) members() *checks.Check {
@@ -56,7 +116,7 @@ func (g *gate) whole(taking bool) *checks.Check {
 			p.Unknown(etcd.Cluster, gap)
 			return
 		}
-		answer, leader, term, trouble := 0, uint64(0), uint64(0), false
+		answer, agreed, trouble := 0, consensusAmong(as), false
 		for _, a := range as {
 			st := a.Value
 			planned, ok := g.plan.State.Member(a.Target.Name)
@@ -69,16 +129,11 @@ func (g *gate) whole(taking bool) *checks.Check {
 				p.Unknown(a.Target, a.Gap)
 			case !ok || hex64(st.MemberID) != planned.ID:
 				p.Warn(a.Target, "its address is served by member %s, not %s", hex64(st.MemberID), planned.ID)
-			case st.Leader == 0:
-				p.Warn(a.Target, "has no leader")
-			case leader != 0 && st.Leader != leader:
-				p.Warn(a.Target, "reports %s as leader, others %s", hex64(st.Leader), hex64(leader))
-			case term != 0 && st.Term != term:
-				p.Warn(a.Target, "is in term %d, others in %d: an election is in progress", st.Term, term)
+			case agreed.dissent(st) != "":
+				p.Warn(a.Target, "%s", agreed.dissent(st))
 			case st.Learner:
 				p.Warn(a.Target, "is a learner")
 			default:
-				leader, term = st.Leader, st.Term
 				answer++
 				p.OK(a.Target, "answers, led by %s in term %d", hex64(st.Leader), st.Term).
 					Number("size", float64(st.DBSize)).Number("inUse", float64(st.DBSizeInUse))
@@ -92,11 +147,11 @@ func (g *gate) whole(taking bool) *checks.Check {
 			p.OK(etcd.Cluster, "%d of %s are healthy, %d are needed", answer, checks.Count(n, "voter"), need)
 		case len(as) != n:
 			p.Warn(etcd.Cluster, "%s, the plan was made for %d", checks.Count(len(as), "member"), n)
-		case answer < need:
+		case !hasQuorum(answer, n):
 			p.Warn(etcd.Cluster, "%d of %s answer, %d are needed", answer, checks.Count(n, "voter"), need)
 		case g.plan.tolerates(rejectedWrites): // writes are rejected already, so a pause costs only reads
 			p.OK(etcd.Cluster, "%d of %s answer, %d are needed", answer, checks.Count(n, "voter"), need)
-		case taking && answer-1 < need && !(g.plan.Options.AllowSmall && n < 3 && answer == n):
+		case taking && !hasQuorum(answer-1, n) && !(g.plan.Options.AllowSmall && n < 3 && answer == n):
 			p.Warn(etcd.Cluster, "%d of %s answer: one more failure loses the quorum of %d", answer, checks.Count(n, "voter"), need)
 		default:
 			p.OK(etcd.Cluster, "%d of %s answer, %d are needed", answer, checks.Count(n, "voter"), need)
@@ -150,10 +205,7 @@ func (g *gate) lag() *checks.Check {
 			p.Unknown(etcd.Cluster, gap)
 			return
 		}
-		var front uint64
-		for _, a := range as {
-			front = max(front, a.Value.RaftIndex)
-		}
+		agreed := consensusAmong(as)
 		for _, a := range as {
 			st := a.Value
 			switch {
@@ -163,12 +215,10 @@ func (g *gate) lag() *checks.Check {
 				p.Unknown(a.Target, a.Gap)
 			case st.AppliedIndex == 0:
 				p.Unknown(a.Target, collectors.Gapf(collectors.Absent, "etcd %s does not report its applied index", st.Version))
-			case front-st.RaftIndex > maxLag:
-				warnUnless(p, g.mayBeSlow(a.Target.Name), a.Target, "is %d entries behind", front-st.RaftIndex)
-			case st.RaftIndex > st.AppliedIndex+maxLag:
-				warnUnless(p, g.mayBeSlow(a.Target.Name), a.Target, "has %d entries to apply", st.RaftIndex-st.AppliedIndex)
+			case agreed.lag(st) != "":
+				warnUnless(p, g.mayBeSlow(a.Target.Name), a.Target, "%s", agreed.lag(st))
 			default:
-				p.OK(a.Target, "is %d entries behind", front-st.RaftIndex)
+				p.OK(a.Target, "is %d entries behind", agreed.committed-st.RaftIndex)
 			}
 		}
 	}, etcd.Status)

@@ -362,6 +362,21 @@ func TestALinkStays(t *testing.T) {
 	}
 }
 
+func TestEtcdIsNotRestartedBesideAMemberThatCannotVote(t *testing.T) {
+	r := newRig(t)
+	r.SetMembers(true, true)
+	for want, standing := range map[string]nodetest.Standing{
+		"cp-3 is 5000 entries behind":    {Behind: 5000},
+		"cp-3 is in term 8, others in 7": {TermsAhead: 1},
+	} {
+		r.SetStanding(2, standing)
+		r.fails(r.fix("manifest etcd --set-flag v=2"), "would cost quorum: of 3 voting members, "+want)
+	}
+	r.SetStanding(2, nodetest.Standing{})
+	r.SetStanding(0, nodetest.Standing{Behind: 5000}) // the others do without it
+	r.must(r.fix("manifest etcd --set-flag v=2"))
+}
+
 func TestEtcdKeepsQuorum(t *testing.T) {
 	r := newRig(t)
 	const command = "manifest etcd --set-flag v=2"

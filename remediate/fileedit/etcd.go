@@ -23,7 +23,6 @@ import (
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // checkMember refuses a change that could start etcd on other data. Restoring the manifest would not undo that.
@@ -152,18 +151,21 @@ type member struct {
 	self                 bool
 }
 
-func (m member) label(pod *content.Pod) string {
-	return pod.Name + " member " + cmp.Or(m.Name, strings.Join(m.PeerURLs, ","))
-}
+func (m member) name() string { return cmp.Or(m.Name, strings.Join(m.PeerURLs, ",")) }
+
+func (m member) label(pod *content.Pod) string { return pod.Name + " member " + m.name() }
 
 // asPeer returns a transport with the member's peer certificate, which kubeadm also makes valid for clients.
-func (n *Node) asPeer(pod *content.Pod) http.RoundTripper {
+func (n *Node) asPeer(pod *content.Pod) http.RoundTripper { return direct(n.peerCertificates(pod)) }
+
+// peerCertificates returns the member's own, or none if that cannot be loaded.
+func (n *Node) peerCertificates(pod *content.Pod) []tls.Certificate {
 	file := func(flag string) string { return n.resolve(pod.OnNode(setting(pod, flag))) }
 	pair, err := tls.LoadX509KeyPair(file("peer-cert-file"), file("peer-key-file"))
 	if err != nil {
-		return direct(nil)
+		return nil
 	}
-	return direct([]tls.Certificate{pair})
+	return []tls.Certificate{pair}
 }
 
 func (n *Node) members(ctx context.Context, pod *content.Pod) (members []member, err error) {
@@ -211,47 +213,8 @@ func others(members []member, test func(member) bool) (voters, good int, bad []s
 		if voters++; !m.self && test(m) {
 			good++
 		} else if !m.self {
-			bad = append(bad, cmp.Or(m.Name, strings.Join(m.PeerURLs, ",")))
+			bad = append(bad, m.name())
 		}
 	}
 	return voters, good, bad
-}
-
-var errCostsQuorum = errors.New("restarting this etcd member would cost quorum")
-
-// checkQuorum refuses to restart a running member that the cluster needs.
-func (n *Node) checkQuorum(ctx context.Context, in part, allowSmall bool, d txn.Direction) (note string, err error) {
-	members, err := n.members(ctx, in.pod)
-	if err != nil {
-		// Its probe may fail while it serves, so it counts as down only if its client port does too. A member that
-		// an edit has cut off from its peers may still pass its probe.
-		own := member{ClientURLs: strings.Split(setting(in.pod, "advertise-client-urls"), ",")}
-		if (!in.ok() && n.memberHealth(ctx, in.pod, own) != nil) || (d == txn.Back && n.saysItIsCutOff(ctx, in.pod)) {
-			return "this etcd member is already down", nil
-		}
-		return "", fmt.Errorf("cannot tell whether etcd keeps quorum without this member: %w", err)
-	}
-	healthy := func(m member) bool { return n.memberHealth(ctx, in.pod, m) == nil }
-	voters, good, bad := others(members, healthy)
-	switch {
-	case good > voters/2:
-		return fmt.Sprintf("etcd keeps quorum: %d of %d voting members are healthy without this one", good, voters), nil
-	// Members that all seem down beside a passing probe may only refuse our certificate. An edit has shown that they do
-	// not.
-	case good == 0 && (!in.ok() || d == txn.Back) && !slices.ContainsFunc(members, healthy):
-		return "etcd has no healthy member, so the restart costs no quorum", nil
-	case len(bad) > 0:
-		verb := "are"
-		if len(bad) == 1 {
-			verb = "is"
-		}
-		err := fmt.Errorf("%w: of %d voting members, %s %s not healthy",
-			errCostsQuorum, voters, strings.Join(bad, " and "), verb)
-		return "", usererr.Hint(err, "repair that first; ktriage etcd status shows the members")
-	case !allowSmall:
-		refusal := fmt.Errorf("etcd has fewer than three voting members (%d), "+
-			"so it is down while this one restarts", voters)
-		return "", usererr.Hint(refusal, "add --allow-single-member to accept that")
-	}
-	return "WARNING: etcd, and so the Kubernetes API, is down until this member is back", nil
 }

@@ -47,6 +47,9 @@ type Node struct {
 	isStuck  bool
 	stopped  []string // sandboxes
 	alterPod func(*corev1.Pod)
+
+	clientPorts []*member
+	standings   map[int]Standing
 }
 
 type pod struct {
@@ -71,7 +74,8 @@ func Start(root string, names ...string) (*Node, error) {
 	runtimeapi.RegisterRuntimeServiceServer(server, n)
 	go server.Serve(l)
 	n.web, n.api = httptest.NewServer(n), httptest.NewTLSServer(http.HandlerFunc(n.serveAPI))
-	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close() }
+	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close(); n.closeClientPorts() }
+	n.standings = map[int]Standing{}
 	kubeconfig := "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: " + n.api.URL +
 		"\ncontexts:\n- {name: c, context: {cluster: c, user: u}}\ncurrent-context: c\nusers:\n- {name: u, user: {token: hunter2}}\n"
 	for file, text := range map[string]string{
@@ -174,9 +178,9 @@ func (n *Node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		failed = failed || kind == "pod" && (p.has("--break="+name) || p.Name == name && (p.has("--unready") || p.isLeaving))
 		failed = failed || (kind == "members" && p.has("--break=members"))
 	}
-	members := []map[string]any{{"name": "cp-1", "peerURLs": []string{n.web.URL}, "clientURLs": []string{n.web.URL + "/true"}}}
-	for i, healthy := range n.members {
-		members = append(members, map[string]any{"name": fmt.Sprint("cp-", i+2), "clientURLs": []string{fmt.Sprint(n.web.URL, "/", healthy)}})
+	members := []map[string]any{{"name": "cp-1", "peerURLs": []string{n.web.URL}, "clientURLs": []string{n.clientURL(0)}}}
+	for i := range n.members {
+		members = append(members, map[string]any{"name": fmt.Sprint("cp-", i+2), "clientURLs": []string{n.clientURL(i + 1)}})
 	}
 	if kind == "health" && n.alarm {
 		http.Error(w, `{"health":"false","reason":"ALARM NOSPACE"}`, http.StatusServiceUnavailable)
