@@ -13,8 +13,8 @@ func (a *app) fixEtcdRestore() *cobra.Command {
 		Short: "Restore a snapshot on a cluster with one etcd member",
 		Long: `Verify a snapshot, show what a restore loses, ask, and run the steps of
 ktriage etcd restore-runbook. The old data is renamed, not deleted. The restore
-stops if the member's data is newer than the snapshot. Repeat the command to
-continue a restore that has stopped.
+stops if the member's data is newer than the snapshot, or too damaged to tell.
+Repeat the command to continue a restore that has stopped.
 
 Run it as root on the only control-plane node of a kubeadm cluster. For several
 members, use ktriage etcd restore-runbook.

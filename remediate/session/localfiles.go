@@ -1,10 +1,12 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,24 +32,33 @@ func (s *Session) localFiles(ctx context.Context, node staticetcd.Node, inCluste
 	if inCluster {
 		return f
 	}
-	own, err := s.databases.read(ctx, root, node.Database())
+	own, err := s.databases.read(ctx, root, node.Database(), cmp.Or(node.WALDir, node.DataDir+"/member/wal"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		f.Unread = err.Error()
 	}
-	if f.Recorded = own.Members; usable(own) {
-		f.Store = own
+	f.Recorded, f.Damage, f.WAL = own.Members, own.Damage, recovery.WAL(own.WAL)
+	if usable(own) {
+		f.Store = own.Identified
 		return f
+	}
+	if errors.Is(err, fs.ErrNotExist) && own.WAL.Commit > 0 {
+		f.Damage = "the file is missing"
 	}
 	// Data that was moved aside stands in only for data that is absent. Beside a damaged database it is history.
 	absent := errors.Is(err, fs.ErrNotExist) || err == nil && own.Damage == ""
 	aside, _ := fs.Glob(os.DirFS(root.Path(node.DataDir)), staticetcd.Aside("member", "*")+"/snap/db")
 	for _, file := range slices.Backward(aside) {
-		db, err := s.databases.read(ctx, root, node.DataDir+"/"+file)
+		dir := path.Dir(path.Dir(file))
+		wal := node.DataDir + "/" + dir + "/wal"
+		if node.WALDir != "" {
+			wal = node.WALDir + strings.TrimPrefix(dir, "member")
+		}
+		db, err := s.databases.read(ctx, root, node.DataDir+"/"+file, wal)
 		if f.Recorded = append(f.Recorded, db.Members...); err != nil && absent {
 			f.Unread = err.Error()
 		}
 		if usable(db) && absent {
-			f.Store = db
+			f.Store, f.Damage, f.WAL = db.Identified, "", recovery.WAL(db.WAL)
 		}
 		if db.Keys > 0 || db.Damage != "" || err != nil {
 			break
@@ -56,7 +67,7 @@ func (s *Session) localFiles(ctx context.Context, node staticetcd.Node, inCluste
 	return f
 }
 
-func usable(db etcdfile.Identified) bool { return db.Damage == "" && db.Keys > 0 }
+func usable(db boltfile.Member) bool { return db.Damage == "" && db.Keys > 0 }
 
 // A databaseCache saves reading gigabytes again before every step.
 type databaseCache struct {
@@ -66,29 +77,24 @@ type databaseCache struct {
 
 type cachedDatabase struct {
 	info os.FileInfo
-	db   etcdfile.Identified
+	db   boltfile.Member
 }
 
-func (c *databaseCache) read(ctx context.Context, root etcdnode.Root, file string) (db etcdfile.Identified, err error) {
+func (c *databaseCache) read(ctx context.Context, root etcdnode.Root, file, walDir string) (db boltfile.Member, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	info, err := os.Stat(root.Path(file))
-	if err != nil {
-		return db, err
-	}
+	info, _ := os.Stat(root.Path(file)) // reading it gives the same error
 	if i := slices.IndexFunc(c.entries, func(e cachedDatabase) bool {
-		return os.SameFile(e.info, info) && e.info.ModTime().Equal(info.ModTime()) && e.info.Size() == info.Size()
+		return info != nil && os.SameFile(e.info, info) && e.info.ModTime().Equal(info.ModTime()) && e.info.Size() == info.Size()
 	}); i >= 0 {
 		db = c.entries[i].db
 	} else {
-		if db, err = boltfile.Identify(ctx, root.Path(file)); errors.Is(err, boltfile.ErrLocked) {
-			db, err = boltfile.IdentifyCopy(ctx, root.Path(file))
-		}
+		db, err = boltfile.IdentifyMember(ctx, root.Path(file), root.Path(walDir))
 		if errors.Is(err, boltfile.ErrNotEtcd) { // etcd exited before its first commit
 			err = nil
 		}
 		if err != nil {
-			return etcdfile.Identified{}, err
+			return boltfile.Member{WAL: db.WAL}, err
 		}
 		c.entries = append(c.entries, cachedDatabase{info, db})
 	}

@@ -33,11 +33,6 @@ func RunRestore(ctx context.Context, blocks []restore.Block, discardsWrites bool
 		if err != nil {
 			return usererr.Hint(fmt.Errorf("step %d of %d failed (%w):\n%s", i+1, len(blocks), err, output), restoreHint(i, string(output)))
 		}
-		for line := range strings.Lines(string(output)) {
-			if strings.HasSuffix(line, restore.NotCompared+"\n") {
-				fmt.Fprint(out, "      ", line)
-			}
-		}
 	}
 	return nil
 }
@@ -47,6 +42,8 @@ func restoreHint(block int, output string) string {
 	hint := "in place of pasting a block, repeat this command, which continues the restore"
 	if strings.Contains(output, restore.HasNewerWrites) {
 		hint += "; to give up the newer writes, add --discard-local-writes"
+	} else if strings.Contains(output, restore.CannotCompare) {
+		hint += "; to give up a damaged database, add --discard-local-writes"
 	}
 	if block > 0 {
 		hint += "\nthe control plane may be stopped until then; ktriage doctor shows how far the restore has got"

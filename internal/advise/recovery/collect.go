@@ -218,6 +218,7 @@ func readView(rs []collectors.Answered) (v View, err error) {
 			Revision int64
 		}
 		IsLearner bool
+		RaftIndex uint64
 	}
 	if err := json.Unmarshal(rs[askStatus].Body, &status); err != nil {
 		return v, err
@@ -225,7 +226,7 @@ func readView(rs []collectors.Answered) (v View, err error) {
 	hex := func(id uint64) string { return strconv.FormatUint(id, 16) }
 	v = View{
 		Cluster: hex(status.Header.Cluster), ID: hex(status.Header.Member), Revision: status.Header.Revision,
-		Learner: status.IsLearner, Quorum: rs[askRead].Gap == nil,
+		Commit: status.RaftIndex, Learner: status.IsLearner, Quorum: rs[askRead].Gap == nil,
 	}
 	read := func(request int, into any) bool {
 		return request < len(rs) && rs[request].Gap == nil && json.Unmarshal(rs[request].Body, into) == nil

@@ -53,6 +53,9 @@ func (s Survey) Check(c Change) *Violation {
 	if running {
 		return nil // Raft gives it the cluster's writes, and the others have its own
 	}
+	if v := s.checkCutOff(target, c); v != nil {
+		return v
+	}
 	if v := s.checkData(target, c); v != nil {
 		return v
 	}
@@ -106,6 +109,16 @@ func (s Survey) checkOneCluster(c Change) *Violation {
 	return violation(options, "split brain: %s runs an etcd cluster of its own, and the other members have no quorum", s.PeerOf(target).Label())
 }
 
+// checkCutOff refuses to rebuild a listed member that runs with intact data. One that started behind a firewall answers no client.
+func (s Survey) checkCutOff(target View, c Change) *Violation {
+	isIntact := s.ownsData() && s.Files.doubt() == "" && continues(target.Members, s.Files.Store.Members)
+	runs := s.Node.Running && !s.Node.Stopped && Lists(target.Members, s.Node.Peer)
+	if !c.Rebuilds || c.Discard || !runs || !isIntact || s.earlier(target) != nil {
+		return nil
+	}
+	return violation([]Option{Reconnect(s.Node.Peer), s.discard(target)}, "%s is running with intact data, so it may only be cut off from its peers", s.Node.Name)
+}
+
 // checkData demands that the cluster has every write of the local database.
 func (s Survey) checkData(target View, c Change) *Violation {
 	store, name := s.Files.Store, "the cluster of "+s.PeerOf(target).Label()
@@ -120,6 +133,9 @@ func (s Survey) checkData(target View, c Change) *Violation {
 		}
 		return violation(append(options, s.discard(target)),
 			"this node's database cannot be compared with %s: %s", name, s.Files.Unread)
+	}
+	if doubt := s.Files.doubt(); doubt != "" && earlier == nil && !s.sharesLogWith(target) {
+		return violation([]Option{s.discard(target)}, "cannot tell whether %s has all writes of this node: %s", name, doubt)
 	}
 	relation, leftOut := Compare(target, store), s.Node.Unfinished.Record.Done == unfinished.LeftOut
 	switch {
@@ -139,6 +155,17 @@ func (s Survey) checkData(target View, c Change) *Violation {
 		options = append(options, s.discard(target))
 	}
 	return violation(options, "%s", relation.Describe(name, target, store))
+}
+
+// sharesLogWith reports whether the intact one of the node's database and WAL shows that the target continues the same
+// Raft log. Its quorum then has every write that this member had acknowledged, including those that cannot be read here.
+func (s Survey) sharesLogWith(target View) bool {
+	if s.Files.Damage == "" { // the database is compared too
+		return continues(target.Members, s.Files.Store.Members)
+	}
+	wal := s.Files.WAL
+	isItsMember := wal.Cluster == target.Cluster && listsID(target.Members, wal.Member) && !target.Alone()
+	return wal.Flaw == "" && isItsMember && target.Commit >= wal.Commit
 }
 
 // Caveat says what a replacement that passes Check could not compare, if anything.

@@ -1,6 +1,8 @@
 package recovery
 
 import (
+	"fmt"
+
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
@@ -16,6 +18,8 @@ type Bound struct {
 	Loss string
 	// Separate says that the node has left the cluster, so that its data is no substitute for the snapshot.
 	Separate bool
+	// CannotCopy says that a copy of the node's database would not keep what Loss names.
+	CannotCopy bool
 }
 
 // restoreJump is a rise in revision that only --bump-revision explains.
@@ -41,6 +45,11 @@ func (s Survey) BoundFor(p staticetcd.Peer, snapshot etcdfile.Identified, restor
 		}
 		b.Separate = hadPeers && len(store.Members) == 1 && (relation == Foreign || store.Revision > snapshot.Revision+restoreJump)
 	}
+	if s.Node.HasURL(p.URLs) {
+		if loss := s.lossBeyondDatabase(snapshot, relation); loss != "" {
+			b.UpTo, b.Also, b.Loss, b.CannotCopy = 1, 0, loss, true
+		}
+	}
 	v, running := s.ViewOf(p)
 	if !running || v.Revision <= 1 {
 		return b
@@ -57,4 +66,26 @@ func (s Survey) BoundFor(p staticetcd.Peer, snapshot etcdfile.Identified, restor
 		b.Loss = Older.Describe("the snapshot", file, etcdfile.Identified{Summary: etcdfile.Summary{Name: p.Label(), Revision: v.Revision}})
 	}
 	return b
+}
+
+// lossBeyondDatabase says what a snapshot may lose although it has all that can be read in the node's database, or returns "".
+func (s Survey) lossBeyondDatabase(snapshot etcdfile.Identified, relation Relation) string {
+	store, wal := s.Files.Store, s.Files.WAL
+	lacksOnlyWAL := relation == Older && snapshot.Revision >= store.Revision-wal.Replayed
+	switch doubt := s.Files.doubt(); {
+	case relation != Holds && !lacksOnlyWAL:
+		return ""
+	case doubt != "":
+		return "ktriage cannot tell whether the snapshot has all writes of " + s.Node.Label() + ", because " + doubt
+	case lacksOnlyWAL:
+		return fmt.Sprintf("The snapshot lacks committed writes that are only in the WAL of %s, such as one to %q. "+
+			"etcd adds them to its database when it starts, even without quorum", s.Node.Label(), store.Latest[0].Key)
+	}
+	for _, w := range wal.Uncommitted {
+		if w.Revision > snapshot.Revision {
+			return fmt.Sprintf("The WAL of %s ends with writes that the snapshot lacks and that may have been acknowledged, such as one to %q",
+				s.Node.Label(), w.Key)
+		}
+	}
+	return ""
 }

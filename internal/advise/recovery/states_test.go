@@ -139,6 +139,19 @@ func TestFirstNodeThatStartedEmptyRejoins(t *testing.T) {
 	checkNoRefusalHalfway(t, survey, p)
 }
 
+func TestAMemberThatStartedBehindAFirewallIsNotRebuilt(t *testing.T) {
+	w := newWorld([3]state{stopped, healthy, healthy}, rand.New(rand.NewPCG(1, 1)))
+	survey, _ := recovery.Surveyed.One(collectors.Collect(t.Context(), viewpoint{w, 0}, now, 0, collectors.Options{}, recovery.Surveyed).Snapshot)
+	survey.Node.Running, survey.Node.Stopped, survey.Node.Obstacles = true, false, nil
+	if v := survey.Check(recovery.Change{Replace: true, Rebuilds: true}); v == nil || !strings.Contains(v.Reason, "cut off") {
+		t.Errorf("got %v, want a refusal", v)
+	}
+	survey.Files.WAL.Flaw = "a record does not match its CRC"
+	if v := survey.Check(recovery.Change{Replace: true, Rebuilds: true}); v != nil && strings.Contains(v.Reason, "cut off") {
+		t.Errorf("with a damaged WAL: got %v", v)
+	}
+}
+
 var hintedCommand = regexp.MustCompile(`(?m)^    on (?:cp-|10\.0\.0\.1)(\d): (.*)$`)
 
 func (w *world) checkRefusal(t *testing.T, local int, err error) {
@@ -202,6 +215,21 @@ func TestEveryRestore(t *testing.T) {
 	})
 }
 
+// hasIntactMajority reports whether most voters still have the data of the original cluster.
+func (w *world) hasIntactMajority() bool {
+	voters, intact := 0, 0
+	for _, r := range w.list {
+		if r.learner {
+			continue
+		}
+		if m := w.nodes[r.node]; m.data != nil && !m.alone && !m.aside {
+			intact++
+		}
+		voters++
+	}
+	return intact > voters/2
+}
+
 func (w *world) checkRestore(t *testing.T, local int, source *store) {
 	t.Helper()
 	e := restore.Evidence{Path: "/backup.db", SHA256: "0", Snapshot: w.database(source, "/backup.db")}
@@ -212,8 +240,15 @@ func (w *world) checkRestore(t *testing.T, local int, source *store) {
 	if _, members, ok := strings.Cut(usererr.HintOf(err), "--members "); ok {
 		r, err = restore.New(e, restore.Options{SkipIdentity: true, Members: strings.Split(strings.Trim(members, "'"), ",")})
 	}
+	if _, isRefused := errors.AsType[*recovery.Violation](err); isRefused && !w.hasQuorum() && w.hasIntactMajority() {
+		return
+	}
 	if err != nil {
 		t.Fatalf("on %s: %v\n%s", name(local), err, usererr.HintOf(err))
+	}
+	isPartitioned := !w.hasQuorum() && !slices.ContainsFunc(w.nodes[:], func(m *member) bool { return m.state != isolated && m.state != healthy })
+	if isPartitioned {
+		t.Fatalf("on %s: a restore is printed although every member runs with its data", name(local))
 	}
 	named := slices.Concat(source.members, []record{{node: local}, {node: 0}})
 	for i, m := range w.nodes {

@@ -37,17 +37,41 @@ type Survey struct {
 
 // Files is what the node stores about its cluster, besides its manifest.
 type Files struct {
-	// Store is the member's database, or the one that a replacement moved aside. Its
-	// name is its path. It is zero if there is none that can be read and holds keys.
+	// Store is the member's database, or the one that a replacement moved aside, with the committed writes of its WAL.
+	// Its name is its path. It is zero if there is none that can be read and holds keys.
 	Store etcdfile.Identified
 	// Unread says why a database that may be intact could not be read.
 	Unread string
+	// Damage says what is wrong with the member's database, if that is why there is no Store.
+	Damage string
+	// WAL is that of the member's database, or of the Store.
+	WAL WAL
 	// InSnapshot traces the store in the snapshot that the survey was made for, if any.
 	InSnapshot etcdfile.Trace
 	// Recorded has the members that the node's other databases list.
 	Recorded   []etcdfile.Member
 	APIServers []string // the URLs in --etcd-servers
 	Earlier    *Earlier
+}
+
+// A WAL is what a write-ahead log adds to its database. The fields are those of boltfile.WAL.
+type WAL struct {
+	Cluster, Member string
+	Commit          uint64
+	Flaw            string
+	Replayed        int64
+	Uncommitted     []etcdfile.Write
+}
+
+// doubt says why the node's files do not show all of its writes, or returns "".
+func (f Files) doubt() string {
+	switch {
+	case f.Damage != "":
+		return "its database is damaged (" + f.Damage + ")"
+	case f.Store.Keys > 0 && f.WAL.Flaw != "":
+		return "its WAL cannot be read to the end (" + f.WAL.Flaw + ")"
+	}
+	return ""
 }
 
 // Earlier is the plan of the node's unfinished replacement.
@@ -68,6 +92,7 @@ type View struct {
 	Learner  bool
 	Quorum   bool // it serves linearizable reads
 	Revision int64
+	Commit   uint64 // the last Raft index that it knows to be committed
 
 	// These compare it with the store that the survey was made for.
 	Compared bool

@@ -181,6 +181,8 @@ func (r *Runbook) warnOfLosses() {
 	for _, m := range slices.Concat(r.Members, r.LeftOut) {
 		switch bound := r.BoundFor(m, r.Snapshot, true); {
 		case bound.Loss == "":
+		case bound.CannotCopy && !bound.Separate:
+			r.warn("%s. The steps stop on %s until you accept the loss.", bound.Loss, m.Label())
 		case bound.Separate:
 			r.warn("%s. The steps stop on %s if it has newer writes, until you accept their loss.", bound.Loss, m.Label())
 		default:

@@ -2,7 +2,7 @@ package restore
 
 // What a block prints about a member's database, after its path.
 const (
-	NotCompared    = "is damaged, so it is not compared"
+	CannotCompare  = "cannot be compared with the snapshot"
 	HasNewerWrites = "has writes that the snapshot may lack"
 )
 
@@ -31,17 +31,16 @@ for db in member/snap/db $(cd "$data" && ls -r member.ktriage-*/snap/db 2>/dev/n
   db=$data/$db
   [ -s "$db" ] || continue
   rm -f "$work/copy.db"
-  cp --reflink=auto "$db" "$work/copy.db" || fail "cannot compare $db; if it is lost, export @DISCARD@=yes"
+  cp --reflink=auto "$db" "$work/copy.db" || fail "$db ` + CannotCompare + `; to give it up, export @DISCARD@=yes"
   status=$(run $tool snapshot status -w json "$work/copy.db" 2>&1) || true
   revision=$(echo "$status" | sed -n 's/^{"hash":.*"revision":\([0-9]*\).*/\1/p')
-  if [ -z "$revision" ]; then
-    echo "$status" | grep -m1 -E @DAMAGED@ || fail "cannot compare $db; if it is lost, export @DISCARD@=yes: $status"
-    echo "$db ` + NotCompared + `"; break
-  fi
+  [ -n "$revision" ] || fail "$db ` + CannotCompare + `: $status
+hint: if it is damaged, run this to give it up, and paste the block again (the database is kept):
+    on "@LABEL@": export @DISCARD@=yes"
   [ "$revision" -gt 1 ] || continue
   [ "$revision" -gt @UP_TO@ ] && [ "$revision" != @ALSO@ ] || break
   echo "$db ` + HasNewerWrites + ` (revision $revision)" >&2
-@KEEP@  fail "hint: they are those of a separate cluster; to give them up, run this and paste the block again (the database is kept):
+@KEEP@  fail "hint: @WHY_NO_COPY@; to give them up, run this and paste the block again (the database is kept):
     on "@LABEL@": export @DISCARD@=yes"
 done
 `

@@ -258,12 +258,14 @@ func TestNoSwitchWhileALeftOutMemberRuns(t *testing.T) {
 	n.wantRestored()
 }
 
-func TestOnlyDamageExcusesTheComparison(t *testing.T) {
-	for output, step := range map[string]int{"Error: invalid database": 1, "fatal error: runtime: out of memory": -1} {
-		n := newNode(t)
-		n.bash(true, "echo '"+output+"' >my*/member/snap/db")
-		n.paste(n.print(), step)
+func TestADamagedDatabaseIsGivenUpOnlyWithConsent(t *testing.T) {
+	n := newNode(t)
+	n.bash(true, "echo 'Error: invalid database' >my*/member/snap/db")
+	r := n.print()
+	if output := n.paste(r, -1); !strings.Contains(output, CannotCompare) {
+		t.Errorf("got %s", output)
 	}
+	n.bash(true, "export "+DiscardVariable+"=yes\n"+r.script(steps[0].script, n.e.Node.Peer))
 }
 
 func TestAnAbandonedRestoreIsForgotten(t *testing.T) {

@@ -50,11 +50,6 @@ const DiscardVariable = "KTRIAGE_DISCARD_LOCAL_WRITES"
 // goneVariable lists the addresses of former members that now belong to another cluster.
 const goneVariable = "KTRIAGE_REUSED_ADDRESSES"
 
-// damagedPattern matches what etcdutl and bbolt say about a file that cannot be restored from. Any other
-// failure, such as an OOM kill, says nothing about the data.
-const damagedPattern = `invalid database|integrity check failed|checksum error|version mismatch|file size too small|` +
-	`^panic: |unexpected fault address|cannot (parse|unmarshal)|(nil|cannot get hash of) bucket`
-
 // script returns a script's commands for one member. Every value is quoted and substituted once.
 func (r *Runbook) script(script string, m staticetcd.Peer) string {
 	when := func(condition bool, text string) string {
@@ -64,6 +59,10 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		return ""
 	}
 	bound := r.BoundFor(m, r.Snapshot, hasPeer(r.Members, m))
+	whyNoCopy := "they are those of a separate cluster"
+	if bound.CannotCopy && !bound.Separate {
+		whyNoCopy = "a copy of that file would not keep them"
+	}
 	containers := listContainers
 	if r.otherEtcdPods(m) != "" && strings.Contains(script, "@CONTAINERS@") {
 		containers, script = "containers", containersFunction+script
@@ -76,7 +75,8 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"@FIND_WAL@", when(r.Node.WALDir != "", findWALScript),
 		"@SWAP_WAL@", when(r.Node.WALDir != "", swapWALScript),
 		"@DISARM@", when(len(r.Snapshot.Alarms) > 0, "retry \"etcd to disarm its alarms\" ctl alarm disarm\n"),
-		"@KEEP@", when(!bound.Separate, keepScript),
+		"@KEEP@", when(!bound.Separate && !bound.CannotCopy, keepScript),
+		"@WHY_NO_COPY@", whyNoCopy,
 		"@SAME_CA@", when(len(r.ClusterCA) > 0, sameCAScript),
 		"@PROBE@", when(len(r.LeftOut) > 0, probeScript),
 		"@DEMAND_API@", when(r.HasAPIServer, demandAPIScript),
@@ -111,7 +111,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"MANIFESTS": staticetcd.ManifestDir, "MANIFEST": staticetcd.Manifest, "STOPPED": staticetcd.StoppedManifest,
 		"CA": staticetcd.ConfigDir + "/pki/ca.crt", "CA_SHA256": fmt.Sprintf("%x", sha256.Sum256(r.ClusterCA)),
 		"OTHER_PODS": r.otherEtcdPods(m),
-		"GONE":       goneVariable, "DAMAGED": damagedPattern, "MEMBERS_FLAG": r.membersFlag(),
+		"GONE":       goneVariable, "MEMBERS_FLAG": r.membersFlag(),
 		"HELD": unfinished.HoldingDir, "RECORD": unfinished.RecordFile, "SEPARATED": unfinished.SeparatedFile,
 	} {
 		pairs = append(pairs, "@"+name+"@", command.Quote(value))

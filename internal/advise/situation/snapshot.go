@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 )
 
@@ -40,6 +41,9 @@ func (x Situation) withFoundSnapshot(r checks.Remedy) (checks.Remedy, command.Pl
 		r.Title = fmt.Sprintf("restore the newest snapshot that a quick search of this node found, which was saved %s ago and is %s", age, best.State)
 		if x.LoneMember != nil && x.IsConfirmed && !found.Incomplete {
 			r.Command, r.Risk = "{restore-alone}", checks.Dangerous
+			if disks, _ := host.Storage.One(view); disks.Etcd != nil && disks.Etcd.Damage != "" { // it cannot be compared
+				r.Command += " " + recovery.DiscardFlag
+			}
 		} else {
 			r.Title = "print the commands that " + r.Title
 		}

@@ -21,14 +21,18 @@ import (
 // Identify is Read for a path, and also finds out which cluster the database belongs to.
 // It returns ErrLocked while etcd runs; see IdentifyCopy.
 func Identify(ctx context.Context, path string) (db etcdfile.Identified, err error) {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return db, fmt.Errorf("%s is not a regular file", path)
-	}
-	f, err := os.Open(path)
+	f, err := openRegular(path)
 	if err != nil {
 		return db, err
 	}
 	return identifyFile(ctx, f)
+}
+
+func openRegular(path string) (*os.File, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	return os.Open(path)
 }
 
 // HasHeader reports whether a file begins as a bbolt database does.

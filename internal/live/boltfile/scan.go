@@ -28,6 +28,9 @@ const (
 // A scan summarises etcd's buckets. It knows keys by a 64-bit hash, so that millions fit in memory.
 type scan struct {
 	onCurrent func(key, value []byte) // if set, gets each current key, from the newest to the oldest
+	// If they are set, onApplied gets the index of the last Raft entry in the database, and then onKeyValue the record of each current key.
+	onApplied  func(index uint64)
+	onKeyValue func(kv message, revision uint64)
 
 	etcdfile.Summary
 	identity *etcdfile.Identified // nil unless it is wanted
@@ -68,6 +71,13 @@ func (s *scan) buckets(ctx context.Context, tx *bolt.Tx) error {
 	}
 	if err := cmp.Or(forEach(tx, "members", s.member), forEach(tx, "alarm", s.alarm)); err != nil {
 		return err
+	}
+	if s.onApplied != nil {
+		var index uint64
+		if v := meta.Get([]byte("consistent_index")); len(v) == 8 {
+			index = binary.BigEndian.Uint64(v)
+		}
+		s.onApplied(index)
 	}
 	if err := s.revisions(ctx, keys.Cursor()); err != nil {
 		return err
@@ -167,6 +177,9 @@ func (s *scan) revisions(ctx context.Context, c *bolt.Cursor) error {
 		}
 		s.seen[hash] = history{}
 		s.addCurrent(key, value, int64(version))
+		if s.onKeyValue != nil {
+			s.onKeyValue(kv, revision)
+		}
 		if s.onCurrent != nil {
 			s.onCurrent(key, value)
 		}
