@@ -50,7 +50,9 @@ func Account(p *Plan, rs []Record) []string {
 				out = append(out, fmt.Sprintf("%s of %s raised → disarmed", a.Args[ArgAlarm], a.Target.Name))
 			}
 		case Snapshot:
-			out = append(out, "snapshot "+cmp.Or(a.Args[ArgFile], o[OutFile]))
+			out = append(out, "snapshot "+cmp.Or(o[OutFile], a.Args[ArgFile]))
+		case DeleteSnapshot:
+			out = append(out, "no snapshot left on "+a.Target.Name)
 		case StopMember, RemoveMember, DisarmCorrupt, MoveData, AddLearner, StartMember, PromoteLearner:
 			out = append(out, describeMembership(a))
 		case OpenHook:

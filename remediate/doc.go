@@ -54,7 +54,8 @@
 //
 // The journal is synced before and after each action. An action whose exec stream was dropped is not retried. A resumed
 // run first checks whether the snapshot, defragmentation, leader transfer or removal succeeded; the other steps are
-// idempotent. Through exec, the alarms are listed just before a disarm, and a snapshot is verified in the member's pod.
+// idempotent. Through exec, the alarms are listed just before a disarm, and a snapshot is copied out of the member's pod.
+// If the image cannot do that, the snapshot is verified there, and the plan's last step deletes it.
 //
 // # Recovery
 //

@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
@@ -50,12 +51,17 @@ func (p *planner) snapshot(why string) error {
 		size := p.status(m.Name).DBSize
 		args := map[string]string{ArgFile: p.Options.File}
 		if access, _ := etcd.HowReached.One(p.snap); access.Origin == etcd.InPods {
-			args = map[string]string{ArgNodeFile: p.etcdctl(m.Name).nodeFile(p.Options.File)}
+			args[ArgNodeFile] = p.etcdctl(m.Name).nodeFile(p.Options.File) + removableSuffix
 			if !p.mayRestoreOn(m.Name, size) {
 				args[ArgNoRestore] = "true"
 			}
-			p.note("the snapshot takes %s on the data disk of %s", checks.Bytes(size), m.Name)
-			p.note("move the snapshot out of the data directory and off the node afterwards")
+			p.note("the snapshot takes %s on the data disk of %s until it is copied out", checks.Bytes(size), m.Name)
+			if p.Recipe == edit.SaveSnapshot {
+				args[ArgMustCopy] = "true"
+				p.note("upstream's distroless etcd image cannot copy it out; nothing is saved then, so run this on a control-plane node")
+			} else {
+				p.note("if etcd's image cannot copy it out, it stays there until the last step, and no snapshot is kept")
+			}
 		}
 		p.noteOwnBackup()
 		p.add(Step{
@@ -68,6 +74,33 @@ func (p *planner) snapshot(why string) error {
 		return nil
 	}
 	return refusef("", "no member answers")
+}
+
+// removableSuffix is etcdexec.RemovableSuffix. Without it, an image that lacks rm could not delete the file.
+const removableSuffix = ".part"
+
+// deleteSnapshotOnNode ends the plan with the deletion of a snapshot that may have stayed in a data directory.
+func (p *planner) deleteSnapshotOnNode() {
+	for _, s := range p.Steps {
+		if a := s.Action; a.Kind == Snapshot && a.Args[ArgNodeFile] != "" && a.Args[ArgMustCopy] == "" {
+			p.add(Step{
+				Action: Action{Kind: DeleteSnapshot, Target: a.Target, Args: map[string]string{ArgNodeFile: a.Args[ArgNodeFile]}},
+				Why:    "it holds every Secret, and takes space on etcd's disk",
+				Manual: "rm -f " + command.Quote(a.Args[ArgNodeFile]) + "   # on the node",
+				Undo:   "none: save a new snapshot",
+			})
+		}
+	}
+}
+
+// TakeOverCleanup ends a plan with the deletion of the snapshot that an unfinished one has left on a node.
+func (p *Plan) TakeOverCleanup(unfinished *Plan) {
+	for _, s := range unfinished.Steps {
+		if s.Action.Kind == DeleteSnapshot {
+			p.Steps = append(p.Steps, s)
+		}
+	}
+	p.seal()
 }
 
 // mayRestoreOn reports whether a member's disk can take a second copy, for the trial restore that verifies a snapshot.

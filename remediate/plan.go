@@ -28,6 +28,8 @@ const (
 	MoveLeader  Kind = "etcd.move-leader"
 	Disarm      Kind = "etcd.disarm"
 	VerifyWrite Kind = "etcd.verify-write"
+	// DeleteSnapshot ends a plan whose Snapshot through exec may have stayed on the node.
+	DeleteSnapshot Kind = "etcd.delete-snapshot"
 )
 
 // The arguments of actions.
@@ -40,7 +42,8 @@ const (
 	ArgAlarm     = "alarm"     // of Disarm
 	ArgMemberID  = "memberID"  // of Disarm: in hexadecimal
 	ArgFile      = "file"      // of Snapshot
-	ArgNodeFile  = "nodeFile"  // of Snapshot through exec, instead of ArgFile: a path in the member's container
+	ArgNodeFile  = "nodeFile"  // of Snapshot through exec and DeleteSnapshot: a path in the member's container
+	ArgMustCopy  = "mustCopy"  // of Snapshot through exec: "true" if it is of no use unless it can be copied to ArgFile
 	ArgNoRestore = "noRestore" // of Snapshot through exec: "true" if the disk may lack room to verify it by a trial restore
 	ArgKeepSince = "keepSince" // of a resumed Snapshot: an intact ArgFile written after this time is the step's own
 )

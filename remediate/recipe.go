@@ -149,6 +149,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 	if err := r.plan(pl); err != nil {
 		return nil, err
 	}
+	pl.deleteSnapshotOnNode()
 	pl.caution()
 	for i := range p.Steps {
 		if err := r.checkInvariants(s, o, p.Steps[i].Action.Kind); err != nil && !preview {
@@ -293,10 +294,12 @@ func describe(s Step) string {
 	a := s.Action
 	switch a.Kind {
 	case Snapshot:
-		if file := a.Args[ArgNodeFile]; file != "" {
+		if file := a.Args[ArgNodeFile]; a.Args[ArgFile] == "" { // as in the plans of earlier releases
 			return fmt.Sprintf("save a snapshot from %s to %s on its node", a.Target.Name, file)
 		}
 		return fmt.Sprintf("save a snapshot from %s to %s", a.Target.Name, a.Args[ArgFile])
+	case DeleteSnapshot:
+		return "delete the snapshot on the node of " + a.Target.Name + ", if it is still there"
 	case DeleteEventKeys:
 		return describeEventDeletion(a)
 	case Compact:

@@ -122,9 +122,9 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.
 	if err != nil {
 		return nil, nil, err
 	}
-	namesFile := request.Options.File != ""
-	if namesFile && x.Source.Etcd.ViaExec {
-		return nil, nil, usererr.Usagef("--file cannot be used with --etcd-via exec: the snapshot stays in the member's data directory")
+	namesFile, onlySaves := request.Options.File != "", request.ID == edit.SaveSnapshot
+	if namesFile && !onlySaves && x.Source.Etcd.ViaExec {
+		return nil, nil, usererr.Usagef("--file cannot be used with --etcd-via exec: etcd's image may be unable to copy the snapshot out")
 	}
 	s, err := x.openSession(ctx)
 	if err != nil {
@@ -136,7 +136,7 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.
 		return s, p, nil
 	}
 	s.Close()
-	if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok && namesFile { // through exec, the snapshot would stay on the node
+	if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok && (namesFile || onlySaves) { // exec may not give the file
 		err = needsExec.Cause
 	}
 	return nil, nil, WithHint(err)

@@ -71,6 +71,8 @@ func (a *Actuator) Do(ctx context.Context, x remediate.Action) (remediate.Outcom
 		return a.verifyWrite(ctx)
 	case remediate.Snapshot:
 		return a.snapshot(ctx, x)
+	case remediate.DeleteSnapshot:
+		return nil, a.deleteOnNode(ctx, x)
 	case remediate.RemoveMember, remediate.AddLearner, remediate.PromoteLearner:
 		return a.changeMembership(ctx, x.Kind)
 	case remediate.DisarmCorrupt:

@@ -40,25 +40,16 @@ func (a *Actuator) save(ctx context.Context, x remediate.Action) (remediate.Outc
 	if path == "" {
 		return nil, errors.New("no file to save the snapshot to")
 	}
-	if info, err := os.Lstat(path); err == nil {
-		since, err := time.Parse(time.RFC3339Nano, x.Args[remediate.ArgKeepSince])
-		if err == nil && info.ModTime().After(since) {
-			if file, err := verifyFile(path); err == nil {
-				return file.outcome(path), nil
-			}
-		}
-		return nil, fmt.Errorf("%s already exists and will not be overwritten", path)
+	if earlier, err := savedEarlier(x); earlier != nil || err != nil {
+		return earlier, err
 	}
 	c, err := a.member(ctx, x.Target.Name)
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
-	switch free, err := room(filepath.Dir(path)); {
-	case err != nil:
-		return nil, fmt.Errorf("read the free space of %s: %w", filepath.Dir(path), err)
-	case float64(free) < roomFor*float64(c.status.DbSize):
-		return nil, fmt.Errorf("%s has room for %d bytes, the database has %d: a full disk can stop etcd, too", filepath.Dir(path), free, c.status.DbSize)
+	if err := checkRoom(path, c.status.DbSize); err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -85,4 +76,30 @@ func (a *Actuator) save(ctx context.Context, x remediate.Action) (remediate.Outc
 	out := file.outcome(path)
 	out["revision"] = strconv.FormatInt(c.status.Header.Revision, 10) + " or later"
 	return out, nil
+}
+
+// savedEarlier returns the outcome of a resumed step that had saved its file, or nil. It refuses any other file of that name.
+func savedEarlier(x remediate.Action) (remediate.Outcome, error) {
+	path := x.Args[remediate.ArgFile]
+	info, err := os.Lstat(path)
+	if err != nil {
+		return nil, nil
+	}
+	since, err := time.Parse(time.RFC3339Nano, x.Args[remediate.ArgKeepSince])
+	if err == nil && info.ModTime().After(since) {
+		if file, err := verifyFile(path); err == nil {
+			return file.outcome(path), nil
+		}
+	}
+	return nil, fmt.Errorf("%s already exists and will not be overwritten", path)
+}
+
+func checkRoom(path string, database int64) error {
+	switch free, err := room(filepath.Dir(path)); {
+	case err != nil:
+		return fmt.Errorf("read the free space of %s: %w", filepath.Dir(path), err)
+	case float64(free) < roomFor*float64(database):
+		return fmt.Errorf("%s has room for %d bytes, the database has %d: a full disk can stop etcd, too", filepath.Dir(path), free, database)
+	}
+	return nil
 }

@@ -30,8 +30,17 @@ func etcdContainer(root string, content []byte, shell bool) etcdexec.Runner {
 		case argv[0] == "sh" && shell:
 			out, err := exec.CommandContext(ctx, "sh", append(argv[1:len(argv)-1], root+path)...).Output()
 			return string(out), "", err
-		case argv[0] == "sh":
-			return "", "", errors.New(`exec: "sh": executable file not found in $PATH`)
+		case argv[0] == "dd" && shell:
+			file := strings.TrimPrefix(argv[1], "if=")
+			if file != "/dev/zero" {
+				file = root + file
+			}
+			out, err := exec.CommandContext(ctx, "dd", append([]string{"if=" + file}, argv[2:]...)...).Output()
+			return string(out), "", err
+		case argv[0] == "sh", argv[0] == "dd":
+			return "", "", errors.New(`exec: "` + argv[0] + `": executable file not found in $PATH`)
+		case slices.Contains(argv, "--command-timeout=1ns"):
+			return "", "Error: context deadline exceeded", kubeexec.CodeExitError{Err: errors.Join(context.DeadlineExceeded, os.RemoveAll(root+path+".part")), Code: 5}
 		case slices.Contains(argv, "endpoint"):
 			return `[{"Status":{"header":{"cluster_id":7,"member_id":2}}}]`, "", nil
 		case slices.Contains(argv, "save"):
@@ -87,6 +96,54 @@ func TestExecSnapshotIsVerifiedOnlyByItsHash(t *testing.T) {
 		}
 		if _, err := os.Stat(filepath.Join(root, "a b.db")); err != nil {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestExecLeavesNoSnapshotOnTheNode(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the container's tools are those of Linux")
+	}
+	const here, elsewhere = "127.0.0.1:2379", "192.0.2.1:2379" // neither is dialed
+	sound, flipped := soundSnapshot(), soundSnapshot()
+	flipped[100] ^= 1
+	for name, tt := range map[string]struct {
+		member, mustCopy string
+		shell            bool
+		content          []byte
+		wantErr          string
+		isCopied, stays  bool
+	}{
+		"on this node":                {member: here, content: sound, isCopied: true},
+		"with a shell":                {member: elsewhere, shell: true, content: sound, isCopied: true},
+		"with a shell, a flipped bit": {member: elsewhere, shell: true, content: flipped, wantErr: "hash"},
+		"distroless, for itself":      {member: elsewhere, mustCopy: "true", content: sound, wantErr: "none was saved"},
+		"distroless, before a repair": {member: elsewhere, content: sound, stays: true},
+	} {
+		root, local := t.TempDir(), filepath.Join(t.TempDir(), "a.db")
+		a := New(Config{
+			State:    remediate.State{ClusterID: "7", Members: []remediate.MemberState{{Name: "cp-2", ID: "2", Client: tt.member}}},
+			HostRoot: root,
+			Exec: func(context.Context, string) (grpc.ClientConnInterface, error) {
+				return &etcdexec.Conn{Run: etcdContainer(root, tt.content, tt.shell)}, nil
+			},
+		})
+		action := remediate.Action{Kind: remediate.Snapshot, Target: collectors.Target{Name: "cp-2"}, Args: map[string]string{
+			remediate.ArgNodeFile: "/a.db.part", remediate.ArgFile: local, remediate.ArgMustCopy: tt.mustCopy,
+		}}
+		if _, err := a.Do(t.Context(), action); (err != nil) != (tt.wantErr != "") || !strings.Contains(fmt.Sprint(err), tt.wantErr) {
+			t.Errorf("%s: got %v, want %q", name, err, tt.wantErr)
+		}
+		if copied, _ := os.ReadFile(local); slices.Equal(copied, sound) != tt.isCopied || (len(copied) > 0) != tt.isCopied {
+			t.Errorf("%s: got a copy of %d bytes, want one: %t", name, len(copied), tt.isCopied)
+		}
+		if left, _ := os.ReadDir(root); (len(left) > 0) != tt.stays {
+			t.Errorf("%s: the node has %v, want a file: %t", name, left, tt.stays)
+		}
+		action.Kind = remediate.DeleteSnapshot
+		_, err := a.Do(t.Context(), action)
+		if left, _ := os.ReadDir(root); err != nil || len(left) > 0 {
+			t.Errorf("%s: after the last step, got %v and %v", name, err, left)
 		}
 	}
 }

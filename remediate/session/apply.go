@@ -155,6 +155,7 @@ func (s *Session) Replan(ctx context.Context, p *remediate.Plan, err error) *rem
 	if !next.Continues(p) {
 		return nil
 	}
+	next.TakeOverCleanup(p)
 	return next
 }
 

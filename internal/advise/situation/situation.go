@@ -30,12 +30,14 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/analysis/graph"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // A Run is what a run knows from the viewpoint that commands are written for.
@@ -113,6 +115,11 @@ func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
 	needsAccess := func(c command.Call) bool { return c.NeedsEtcd() || c.Is("certs") }
 	if !s.Place.OnNode() && command.Usable(x.Access) && slices.ContainsFunc(s.Line.Calls, needsAccess) {
 		r.On = x.Access
+	}
+	savesThroughExec := func(c command.Call) bool { return c.Recipe() == edit.SaveSnapshot && x.needsExec(c) }
+	if !s.Place.OnNode() && r.On == "" && slices.ContainsFunc(s.Line.Calls, savesThroughExec) { // etcd's image may not let it out
+		r.Where = effect.ControlPlaneNode
+		s.Place.Kind = r.Where
 	}
 	at, onNode := x.At, s.Place.OnNode() || r.On != ""
 	at.Flags = func(c command.Call) []string {

@@ -18,7 +18,7 @@ import (
 // leftover names that directory if it is not seen to be gone. ErrCannotHash says that nothing was compared.
 func (c *Conn) VerifyByRestore(ctx context.Context, path string) (leftover string, err error) {
 	scratch := path + ".verify-" + rand.Text()
-	dir := scratch + ".part"
+	dir := scratch + RemovableSuffix
 	_, stderr, failure := c.Run(ctx, []string{"etcdutl", "snapshot", "restore", "--data-dir=" + dir, "--", path}, "")
 
 	// A stream that ends without an exit status looks like success, so only etcdutl's own words count.
@@ -26,10 +26,9 @@ func (c *Conn) VerifyByRestore(ctx context.Context, path string) (leftover strin
 	restored := failure == nil && strings.Contains(stderr, "restored snapshot")
 	exited := mismatch || restored || errors.As(failure, new(exec.ExitError))
 
-	// The image has no rm. "snapshot save FILE" removes FILE.part when it fails, which with this timeout it always does.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
-	c.etcdctl(ctx, "", "--command-timeout=1ns", "snapshot", "save", "--", scratch)
+	c.removePart(ctx, scratch)
 	if _, err := c.verify(ctx, dir+"/member/snap/db"); !exited || !errors.Is(err, fs.ErrNotExist) {
 		leftover = dir
 	}

@@ -22,8 +22,8 @@ type Snapshot struct {
 
 var errNoVerifier = errors.New("neither etcdutl nor etcdctl in the container can verify a snapshot")
 
-// SaveSnapshot saves a snapshot to a path in the container and checks its pages there:
-// without a shell or tar, it cannot be copied out. The result is nil if the image has
+// SaveSnapshot saves a snapshot to a path in the container and checks its pages there.
+// The result is nil if the image has
 // no program for that. A sound file at the path, which an interrupted call left, is kept.
 func (c *Conn) SaveSnapshot(ctx context.Context, path string) (*Snapshot, error) {
 	save := func() error { return c.confirm(ctx, "Snapshot saved at", "snapshot", "save", "--", path) }

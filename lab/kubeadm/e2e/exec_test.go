@@ -31,7 +31,7 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 		return strings.TrimSpace(out)
 	}
 
-	t.Run("refusal names the flag", func(t *testing.T) { ktriage(t, 4, "--etcd-via exec", "fix etcd-snapshot --yes") })
+	t.Run("refusal names the flag", func(t *testing.T) { ktriage(t, 4, "--etcd-via exec", "fix etcd-defrag --yes") })
 	t.Run("status", func(t *testing.T) {
 		const anyExit = -1 // a busy host causes warnings
 		text := ktriage(t, anyExit, "leader", "etcd status --etcd-via=exec --window=1s --output=json")

@@ -85,9 +85,9 @@ var runbookBlock = regexp.MustCompile("(?s)\nOn ([^\n]+):\n\n```bash\n(.*?)```")
 
 func testRestore(t *testing.T, lab *kubeadm.Lab) {
 	ctx := t.Context()
-	ktriage(t, lab.Workstation, 0, "fix", "etcd-snapshot", "--etcd-via=exec", "--members=cp-2", "--yes")
 	// The machines have no SSH; /shared gives each the same path.
-	must(t, lab.Nodes[1].Run(ctx, "mv $(ls /var/lib/etcd/etcd-*.db | tail -1) /shared/backup.db; kubectl create configmap too-late"))
+	ktriage(t, lab.Nodes[1], 0, "fix", "etcd-snapshot", "--members=cp-2", "--file=/shared/backup.db", "--yes")
+	must(t, lab.Nodes[1].Run(ctx, "kubectl create configmap too-late"))
 	for _, m := range lab.Nodes[1:] {
 		must(t, m.Run(ctx, breakWAL))
 	}

@@ -63,6 +63,8 @@ func clausesOf(group []remediate.Step) []string {
 		if step.Action.Args[remediate.ArgNodeFile] != "" {
 			clauses[0] += " on its node"
 		}
+	case remediate.DeleteSnapshot:
+		clauses = []string{step.Describe()}
 	case remediate.Defragment:
 		clauses = defragmentations(group)
 	case remediate.Disarm:
