@@ -54,7 +54,7 @@ func ReviewLoss(k effect.Kind, voters []MemberState, subject MemberState) Loss {
 		concerned, needed = voters, len(voters)/2+1
 	}
 	if len(concerned) == 0 {
-		return Loss{Objection: "this run does not show whether a majority of the members has intact data", Unproven: true}
+		return Loss{Objection: "only a run on an etcd node shows whether a majority of the members has intact data (sudo ktriage doctor)", Unproven: true}
 	}
 	count := func(s State) (n int) {
 		for _, m := range concerned {
