@@ -49,7 +49,7 @@ func testRevert(t *testing.T, lab *kubeadm.Lab, m kubeadm.Machine, ssh string) {
 		if line == "" {
 			t.Fatal("doctor prints no ktriage fix revert")
 		}
-		return line + " --yes"
+		return line + " --yes --allow-unproven" // this tests the revert, whatever ties it to the failure
 	}
 	must(t, m.Await(ctx, "env -u "+matrix.HealthyEnv+" XDG_STATE_HOME=/tmp/state ktriage doctor "+ssh+" >/dev/null; ls /tmp/state/ktriage/healthy/*.json"))
 	wantSame := remember(t, node, "grep -v profiling=false "+apiServerManifest)
