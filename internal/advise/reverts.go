@@ -56,6 +56,7 @@ func Reverts(run Run, o RevertOptions) []Revert {
 			}
 		}
 	}
+	proven := run.provenReverts()
 	for _, d := range run.Drifts {
 		if d.Kind != drift.WholeFile || d.Version.Outdated != nil { // an outdated file has to be written by hand
 			continue
@@ -65,8 +66,10 @@ func Reverts(run Run, o RevertOptions) []Revert {
 			source.Text = o.TextOf(d.Good.Text) // the node refuses a text with another digest
 		}
 		list.add(remedy, d.Version.Node, d.Version.String())
+		if d.Version.IsFaulty() { // it cannot be deliberate
+			proven = append(proven, newRevert(remedy).ID)
+		}
 	}
-	proven := run.provenReverts()
 	for i, r := range list.reverts {
 		list.reverts[i].IsUnproven = !slices.Contains(proven, r.ID)
 	}

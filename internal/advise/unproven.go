@@ -52,7 +52,8 @@ func (p planner) isTiedByEvidence(s advice.Step) bool {
 }
 
 func (d linkedDrift) tie() advice.Tie {
-	if d.link.Strength == link.Named {
+	isFaultyFile := d.Kind == drift.WholeFile && d.Version.IsFaulty()
+	if d.link.Strength == link.Named || isFaultyFile {
 		return advice.Named
 	}
 	return advice.Circumstantial

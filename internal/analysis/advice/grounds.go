@@ -49,7 +49,7 @@ type Tie int
 const (
 	Unweighed      Tie = iota
 	Circumstantial     // its time, its place or the function that it serves
-	Named              // a finding refers to it
+	Named              // a finding refers to it, or it is a fault in itself
 )
 
 // A Proposal is a remedy with its grounds, before it is fitted to a cluster.
