@@ -267,6 +267,11 @@ lint-long:
 rbac-defaults:
 	table=$$($(GO) run ./internal/dev/rbacgen) && echo "$$table" >internal/analysis/defaults/upstream.txt
 
+## Regenerate the words that redaction keeps, from the source of the lab's servers and from the error catalogue.
+.PHONY: words
+words:
+	words=$$($(GO) run ./internal/dev/wordgen) && echo "$$words" >collectors/redact/words.txt
+
 ## Regenerate docs/reference, the report schema, the log signatures, the RBAC manifests
 ## and the output and pictures shown in the docs. A changed picture of the HTML report needs Chromium.
 docs:

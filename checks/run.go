@@ -43,8 +43,8 @@ func RunWith(s *collectors.Snapshot, checks []*Check, t Tuning) []Finding {
 // commands would need one: pasted, a stand-in would replace the real value.
 func redacted(f Finding) Finding {
 	f.Summary = ""                   // derived from the redacted fields
-	change := redact.Value(f.Change) // as settings, while the rest of a description is prose
-	f = redact.Value(f)
+	change := redact.Value(f.Change) // its values are settings
+	f = redact.Fields(f)
 	f.Change, f.Summary = change, f.Sentence()
 	broken := func(r Remedy) bool { return redact.HasStandIn(r.Command) }
 	if slices.ContainsFunc(f.Remedies, broken) {

@@ -3,6 +3,7 @@ package collectors
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
@@ -93,7 +94,7 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 		if r := recover(); r != nil {
 			e.answer = Answered{Gap: Gapf(Bug, "%s: %v", e.req.Key(), r)}
 		}
-		e.answer.Gap = redact.Value(e.answer.Gap.inWords())
+		e.answer.Gap = redact.Fields(e.answer.Gap.inWords())
 	}()
 	before := e.after
 	e.after = nil
@@ -145,7 +146,7 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 		case len(b) > limit:
 			a.Gap = Gapf(Malformed, "%s: the reply is over %d bytes", reply.From, limit)
 		default:
-			a.Body, kept = b, b
+			a.Body, kept = withMessagesMasked(e.req, b), b
 		}
 	}
 	if a.Gap != nil {
@@ -154,6 +155,15 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 	}
 	c.record(e.req, 0, &a.Reply, kept, nil)
 	e.answer = a
+}
+
+// withMessagesMasked masks the free text of a reply in JSON. The readers of logs mask the few lines that they keep.
+func withMessagesMasked(r Request, body []byte) []byte {
+	path, _, _ := strings.Cut(r.URL, "?")
+	if r.Verb == Greet || strings.HasSuffix(path, "/log") || strings.Contains(path, "/configmaps") || !json.Valid(body) {
+		return body
+	}
+	return redact.MessagesOfJSON(body)
 }
 
 // previousLooks are the exchanges of a window that is being extended.

@@ -8,9 +8,9 @@ import (
 )
 
 // OneLine cuts a text out of a cluster to one line of at most so many bytes and
-// an ellipsis, after redacting it. It holds on to nothing of the text, which may be a large reply.
+// an ellipsis. The text must have been masked where it entered. It holds on to nothing of the text, which may be a large reply.
 func OneLine(s string, most int) string {
-	s = strings.Join(strings.Fields(redact.Prose(s)), " ")
+	s = strings.Join(strings.Fields(redact.Custom(s)), " ")
 	if len(s) > most {
 		s = strings.ToValidUTF8(s[:most], "") + "…"
 	}
@@ -23,10 +23,11 @@ const (
 	quotationTail = 200
 )
 
-// Quotation returns a message of the cluster as one redacted line. A very long one loses words from its middle,
-// because a message starts with what failed and ends with why. It holds on to nothing of the text.
+// Quotation returns a message of the cluster as one line. A very long one loses words from its middle,
+// because a message starts with what failed and ends with why. It holds on to nothing of the text,
+// which must have been masked where it entered.
 func Quotation(message string) string {
-	s := strings.Join(strings.Fields(phrase.Essence(redact.Prose(message))), " ")
+	s := strings.Join(strings.Fields(phrase.Essence(message)), " ")
 	const omission = " … "
 	if len(s) > quotationHead+len(omission)+quotationTail {
 		head, tail := s[:quotationHead], s[len(s)-quotationTail:]

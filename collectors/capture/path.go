@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/model/access"
 )
 
@@ -37,7 +38,7 @@ func (r *record) asGatewayError() *collectors.Gap {
 	case r.Gap != nil:
 		status, message = r.Gap.HTTPStatus, r.Gap.Message
 	case status >= 500:
-		message = collectors.Quotation(string(r.body.bytes()))
+		message = collectors.Quotation(redact.Quote(string(r.body.bytes())))
 	}
 	if status < 500 {
 		return r.Gap

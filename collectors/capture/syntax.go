@@ -19,10 +19,19 @@ func syntaxOf(req collectors.Request, body []byte) redact.Syntax {
 		return redact.Settings
 	case strings.HasSuffix(path, "/log"): // whose lines may be JSON
 		return redact.PlainText
+	case isTable(path, body):
+		return redact.Settings
 	case json.Valid(body):
 		return redact.JSON
 	case bytes.IndexByte(body, 0) >= 0:
 		return redact.Opaque
 	}
 	return redact.PlainText
+}
+
+// isTable reports whether a reply has one of the API server's fixed formats, with only names, flags and numbers.
+func isTable(path string, body []byte) bool {
+	isHealth := bytes.HasPrefix(body, []byte("[+]")) || bytes.HasPrefix(body, []byte("[-]"))
+	isFlags := strings.HasSuffix(path, "/flagz") && bytes.Contains(body, []byte(" flag"))
+	return isHealth || isFlags || bytes.HasPrefix(body, []byte("PriorityLevelName,"))
 }

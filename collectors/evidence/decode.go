@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/jsontree"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/yamljson"
@@ -71,7 +72,7 @@ func invalidYAML(err error) error {
 	if errors.Is(err, yamljson.ErrTooLarge) {
 		return errOversized
 	}
-	return syntaxError{fmt.Errorf("invalid YAML: %s", clip(err.Error()))}
+	return syntaxError{fmt.Errorf("invalid YAML: %s", clip(redact.Quote(err.Error())))}
 }
 
 // A syntaxError means that a document could not be parsed, so that its text is

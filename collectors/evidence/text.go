@@ -13,6 +13,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/logs"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/parse/audit"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
@@ -299,8 +300,8 @@ func (f *textFile) add(l logline.Line) {
 	}
 	if !f.recognised {
 		f.recognised = l.Format != logline.Text || l.Level != logline.NoLevel || l.Emitter != "" || !l.At.IsZero()
-		if f.firstLine == "" && !strings.ContainsAny(l.Text, "=:") && strings.Contains(l.Text, " ") { // never a credential
-			f.firstLine = collectors.OneLine(l.Text, 60)
+		if f.firstLine == "" && !strings.ContainsAny(l.Text, "=:") && strings.Contains(l.Text, " ") { // a sentence, not a setting
+			f.firstLine = collectors.OneLine(redact.Quote(l.Text), 60)
 		}
 	}
 	f.session.addLine(&l)

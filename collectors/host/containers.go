@@ -88,7 +88,7 @@ var Containers = fact[ContainerRuntime]("host.containers", "control-plane contai
 const maxText = 512
 
 func text(b []byte) string {
-	s := redact.Prose(string(b))
+	s := redact.Quote(string(b))
 	return strings.ToValidUTF8(s[:min(len(s), maxText)], "?")
 }
 

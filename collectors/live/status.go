@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // maxMessage bounds what is read of an error's body.
@@ -73,12 +74,12 @@ func readStatus(a *answer) (st metav1.Status, ok bool) {
 	if rest, isProto := bytes.CutPrefix(b, []byte("k8s\x00")); isProto {
 		var u runtime.Unknown
 		if u.Unmarshal(rest) == nil && u.Kind == "Status" && st.Unmarshal(u.Raw) == nil {
-			return st, true
+			return redact.Messages(st), true
 		}
 		return metav1.Status{}, false
 	}
 	if json.Unmarshal(b, &st) == nil && st.Kind == "Status" {
-		return st, true
+		return redact.Messages(st), true
 	}
 	if isHTML(a.Header) {
 		return metav1.Status{Message: "a web page, so not from the component itself"}, false
@@ -88,7 +89,7 @@ func readStatus(a *answer) (st metav1.Status, ok bool) {
 
 // quote cuts a text from a server to one line that fits a report.
 func quote(s string) string {
-	return collectors.Quotation(strings.ToValidUTF8(s, "?"))
+	return collectors.Quotation(redact.Quote(strings.ToValidUTF8(s, "?")))
 }
 
 func isHTML(h http.Header) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -86,7 +87,7 @@ type byForm [interpret.Forms]struct {
 func (h *tracked) addList(q interpret.List, took time.Duration) bool {
 	i := indexOf(h.Lists, q.Resource)
 	if i < 0 {
-		name := strings.Clone(interpret.Shorten(q.Resource, maxName))
+		name := strings.Clone(interpret.Shorten(redact.Text(q.Resource), maxName))
 		if i = indexOf(h.Lists, name); i < 0 {
 			if i = len(h.Lists); i == maxResources {
 				return true
@@ -101,7 +102,7 @@ func (h *tracked) addList(q interpret.List, took time.Duration) bool {
 		MostBytes: q.Bytes, MostObjects: q.Objects, MostSeconds: took.Seconds(),
 	}
 	if q.Client != "" && (sum.Client == "" || more.MostSeconds > sum.MostSeconds) {
-		more.Client = strings.Clone(interpret.Shorten(q.Client, maxName))
+		more.Client = strings.Clone(interpret.Shorten(redact.Text(q.Client), maxName))
 	}
 	if 2*q.Waited > took {
 		more.Stalled = 1

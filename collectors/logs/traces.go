@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
@@ -55,7 +56,7 @@ func (r *Reader) noteTrace(l *logline.Line) {
 }
 
 func (t *Traces) add(step interpret.Step) {
-	webhook := interpret.Shorten(step.Webhook, maxName)
+	webhook := interpret.Shorten(redact.Text(step.Webhook), maxName)
 	i := slices.IndexFunc(t.Stages, func(s StageTime) bool { return s.Stage == string(step.Stage) && s.Webhook == webhook })
 	switch {
 	case i >= 0:

@@ -415,7 +415,7 @@ func validName(b []byte) bool {
 
 func excerpt(b []byte) string {
 	const most = 60
-	s := redact.Text(string(b))
+	s := redact.Quote(string(b))
 	if len(s) > most {
 		s = s[:most] + "…"
 	}

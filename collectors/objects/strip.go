@@ -59,8 +59,7 @@ func Strip(o Object) {
 		}
 	case *CustomResourceDefinition:
 		if c := o.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil && c.Webhook.ClientConfig.URL != nil {
-			u, _, _ := strings.Cut(*c.Webhook.ClientConfig.URL, "?")
-			c.Webhook.ClientConfig.URL = &u
+			c.Webhook.ClientConfig.URL = new(strippedURL(*c.Webhook.ClientConfig.URL))
 		}
 	case *resourcev1.ResourceClaim:
 		o.Spec.Devices.Config = nil // for the driver alone, in a form of its own
@@ -150,11 +149,14 @@ func stripPod(s *corev1.PodSpec, keepCommand bool) {
 	}
 }
 
-// stripURL keeps scheme, host and path of a webhook's URL: a query may carry a
-// token.
 func stripURL(c *admissionv1.WebhookClientConfig) {
 	if c.URL != nil {
-		u, _, _ := strings.Cut(*c.URL, "?")
-		c.URL = &u
+		c.URL = new(strippedURL(*c.URL))
 	}
+}
+
+// strippedURL keeps the scheme and host of a webhook's URL, and what is harmless of its path. The rest may be a token.
+func strippedURL(u string) string {
+	u, _, _ = strings.Cut(u, "?")
+	return redact.URL(u)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
@@ -164,7 +165,7 @@ func ReadConfigz(body []byte) (map[string]fit.Profile, error) {
 		}
 		for _, e := range c.Config.Extenders {
 			if e.FilterVerb != "" {
-				p.Unmodelled = append(p.Unmodelled, "the scheduler's extender "+collectors.OneLine(e.URLPrefix, 80))
+				p.Unmodelled = append(p.Unmodelled, "the scheduler's extender "+collectors.OneLine(redact.URL(e.URLPrefix), 80))
 			}
 		}
 		slices.Sort(p.Unmodelled)

@@ -7,7 +7,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/collectors/objects"
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -52,7 +51,7 @@ func foldOperators(s *collectors.Snapshot, _ collectors.Target) collectors.Folde
 func conditionLine(operator string, c objects.Condition) logline.Line {
 	state := logline.State{
 		Kind: "clusteroperator", Name: operator, Condition: c.Type, Status: c.Status,
-		Reason: logline.ClipMessage(c.Reason), Message: logline.ClipMessage(redact.Quote(c.Message)),
+		Reason: logline.ClipMessage(c.Reason), Message: logline.ClipMessage(c.Message),
 	}
 	object := state.Kind + "/" + operator
 	return logline.Line{

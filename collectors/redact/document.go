@@ -13,8 +13,8 @@ type Syntax int
 const (
 	Opaque    Syntax = iota // nowhere: certificates and binary data
 	PlainText               // everywhere: a log or an error page
-	JSON                    // in its messages, and in any other string of several words
-	Settings                // nowhere, but patterns apply to its strings: metrics, and the JSON of a ConfigMap
+	JSON                    // in its messages
+	Settings                // nowhere, but patterns apply to its strings: metrics, tables, and the JSON of a ConfigMap
 )
 
 // Document is Bytes that also masks what Quote does, in the parts of a file that are quoted text.
@@ -25,17 +25,27 @@ func (r *Redactor) Document(b []byte, syntax Syntax) []byte {
 	case PlainText:
 		return []byte(maskQuoted(string(b), r.word))
 	case JSON:
-		return mapStrings(b, func(key, value string) string {
-			switch {
-			case isProse(value) && (key == "command" || key == "args" || key == "remedy"): // a component's script, or ktriage's advice
-				return maskUnnamed(value, r.word)
-			case isProse(value) || key == "message" || key == "note" || key == "lines":
-				return maskQuoted(value, r.word)
-			}
-			return value
-		})
+		return mapMessages(b, func(s string) string { return maskQuoted(s, r.word) })
 	}
 	return b
+}
+
+// MessagesOfJSON returns a JSON document with Quote applied to its free text.
+func MessagesOfJSON(b []byte) []byte { return mapMessages(b, Quote) }
+
+// mapMessages changes the strings of a JSON document that hold free text.
+func mapMessages(b []byte, change func(string) string) []byte {
+	return mapStrings(b, func(key, value string) string {
+		switch key {
+		case "message", "lines", "error", "errors", "evaluationError", "warning", "description":
+			return change(value)
+		case "reason": // of an access review; other reasons are a single word
+			if strings.Contains(value, " ") {
+				return change(value)
+			}
+		}
+		return value
+	})
 }
 
 // Custom masks only the matches of the registered patterns, and keeps the file's syntax valid.

@@ -10,24 +10,6 @@ var (
 	troubleWords = strings.Fields(`already asked bad broken can't closed corrupt couldn't deleted dial didn't disabled doesn't down
 		duplicate empty exit expected full illegal inappropriate insufficient invalidated isn't killed limited locked must nil no outdated
 		required reset revoked sealed set stopped terminated undefined unreachable unrecognized untrusted`)
-	// errorWords are the other words that the errors of Go, Linux, Kubernetes and credential providers are made of.
-	errorWords = strings.Fields(`a access account address admission after again allotted allowed an and api apiserver are argument as
-		at audience audiences authenticate authentication authority authorization authorize authorized available base64 be bearer because
-		been before being between body bootstrap bound busy but by byte bytes ca cache call calling can cert certificate certs character
-		characters check client cluster code complete condition config configmap configmaps configuration configured connect connection
-		contain contains content context could create credential credentials cryptographic currently data deadline decode decrypt delete
-		device did directory disk do does during enabled encoding end endpoint endpoints etcd exec exist exists fetch field file find for
-		fork format found from fulfilled gateway generate get given got grant handle handshake has hash have header host http https i/o id
-		identity implemented in input internal into ioctl is issued issuer it its json jwt key keys kubelet large later leader least left
-		length limiter line list load long longer lookup lstat many match may metadata method modified more name namespace network node
-		nodes number object occurred of on one only open operation or out output parse path peer pem permission permitted pipe pod pods
-		post present primitive process provide provided provider providers proxy put quota rate read read-only reading ready received
-		refresh registered registry relationship remote request requested requests resolve resource response result retrieve return
-		returned role route running secret secrets segments send sent server service serviceaccount serviceaccounts short should shutting
-		side sign signal signature signed signing size socket source space specified stat status stream such supported sync syntax system
-		target tcp temporarily temporary than the time tls to token tokenrequest tokens try type udp uid unix unmarshal update upstream
-		url us used user valid validate validation value vault verification verify version volume wait waiting was watch webhook were when
-		while with without write yet`)
 	// errorSources are the packages that start their errors with their name and a colon.
 	errorSources = strings.Fields("asn1 etcdserver exec grpc http http2 io json net/http oauth2 oidc pem rpc tls x509 yaml")
 	// objectKinds and kindsWithValues precede the name of an object in Kubernetes' errors.
@@ -41,7 +23,7 @@ var (
 // and a colon. A single word that errors do not use makes it a value, so "invalid pelican garden" is masked.
 func isErrorText(s string, from, to int) bool {
 	phrase := s[from:to]
-	if byteAt(s, to) == ':' && (isListed(errorSources, phrase) || isErrorCode(phrase)) {
+	if byteAt(s, to) == ':' && (isListed(errorSources, phrase) || isErrorCode(phrase) || isFunction(phrase)) {
 		return true
 	}
 	words, hasTrouble := cutHTTPStatus(phrase)
@@ -70,7 +52,13 @@ func isErrorWord(word, previous string) bool {
 	case previous == "set" && all(word, isVariable): // set ETCDCTL_PASSWORD
 		return classify(word) != harmless
 	}
-	return isTrouble(word) || isListed(errorWords, word)
+	return isTrouble(word) || (some(word, isLetter) && IsMadeOfWords(strings.ReplaceAll(word, "/", "-")))
+}
+
+// isFunction recognises a function of Go that starts its errors with its name, such as strconv.Atoi.
+func isFunction(s string) bool {
+	pkg, name, _ := strings.Cut(s, ".")
+	return all(pkg, isLower) && isUpper(byteAt(name, 0)) && IsMadeOfWords(s)
 }
 
 // isErrorCode recognises an error in camel case, such as NoCredentialProviders.

@@ -34,7 +34,7 @@ func hidesSecret(s string, i int, word string) bool {
 
 // inEscaped decodes s once from an index to the end of its line or JSON string, and returns
 // the credentials in that text as spans of s, and where it stopped.
-func inEscaped(s string, from, decodings int) (spans []span, end int) {
+func inEscaped(s string, from, decodings int, least binding) (spans []span, end int) {
 	var plain []byte
 	var origin []int // of each byte of plain
 	quotes := 0      // decoded ones, which must not pair with those of an enclosing string
@@ -58,7 +58,7 @@ func inEscaped(s string, from, decodings int) (spans []span, end int) {
 		end = next
 	}
 	origin = append(origin, end)
-	spans = find(string(plain), decodings-1)
+	spans = find(string(plain), decodings-1, least)
 	for i, p := range spans {
 		spans[i].from, spans[i].to = origin[p.from], origin[p.to]
 	}

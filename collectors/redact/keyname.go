@@ -40,6 +40,7 @@ var keyRules = []keyRule{
 	{nouns: "passwordin", after: "auth", class: password}, // of iSCSI's mutual CHAP
 	{nouns: "pwd", class: password},
 	{nouns: "pin", after: "hsm pkcs11 token user", class: password},
+	{nouns: "pin otp totp", wholeWord: true, class: password},
 	{nouns: "auth", after: "master redis rediscli", class: password},
 	{nouns: "community", after: "snmp", class: password},
 

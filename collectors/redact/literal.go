@@ -66,5 +66,5 @@ func kindOfNumber(text, number string) Kind {
 		return ""
 	}
 	key := lineBefore(text, len(text), len(name)+1)
-	return named(key+": "+number, len(key)-len(name), len(key)).kind
+	return named(key+": "+number, len(key)-len(name), len(key), prose).kind
 }

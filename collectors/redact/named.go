@@ -16,10 +16,10 @@ const (
 	assigned         // token=X, "token": "X", or a name and a value field
 )
 
-// named finds the value of the word s[from:to], if that is the name of a secret.
-func named(s string, from, to int) span {
+// named finds the value of the word s[from:to], if that is the name of a secret and its binding is at least as certain as least.
+func named(s string, from, to int, least binding) span {
 	name := s[from:to]
-	if name[0] == '-' && isLetter(byteAt(name, 1)) {
+	if name[0] == '-' && isLetter(byteAt(name, 1)) && least <= argument {
 		if found := shortPassword(s, from, to); found.kind != "" || HasStandIn(name) {
 			return found
 		}
@@ -29,6 +29,9 @@ func named(s string, from, to int) span {
 		c = token
 	}
 	if c == harmless {
+		if least > argument {
+			return span{}
+		}
 		if name == "argument" {
 			return rejectedArgument(s, to)
 		}
@@ -39,9 +42,12 @@ func named(s string, from, to int) span {
 	}
 	how, at := bind(s, from, to)
 	if how <= prose {
-		if found := inMarkup(s, from, to, c); found.kind != "" || how == unbound {
+		if found := inMarkup(s, from, to, c); found.kind != "" {
 			return found
 		}
+	}
+	if how == unbound || how < least {
+		return span{}
 	}
 	start, end, quoted := valueAt(s, at, how == assigned && quoteLength(s, to) > 0 && !strings.HasSuffix(s[:at], "value="))
 	if !quoted && byteAt(s, from-1) == 0 && name[0] == '-' { // an argument, which may hold spaces
@@ -68,7 +74,7 @@ func named(s string, from, to int) span {
 	if isNotValue(strings.TrimRight(v, ".:")) && (masked == end || isError) {
 		return span{}
 	}
-	if how == argument && (v[0] == '-' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
+	if how == argument && (v[0] == '-' || v[0] == '(' || v == "|" || v == ">" || all(v, isVariable) && !some(v, isDigit)) { // the command goes on, or usage text
 		return span{}
 	}
 	if how == colon && name[0] == '-' && at == to+1 && (v == "env" || v == "file") { // keytool's -storepass:env NAME
@@ -395,7 +401,7 @@ func credentials(s string, from, to int, quoted bool) span {
 	known := slices.Contains([]string{"basic", "bearer", "token", "negotiate", "ntlm", "apikey"}, strings.ToLower(s[from:scheme]))
 	if !known && isUpper(byteAt(s, from)) && all(s[from:scheme], isLetter) && byteAt(s, scheme) == ' ' { // a vendor's own scheme
 		next := s[scheme+1 : bareEnd(s, scheme+1)]
-		known = len(next) >= minRandom && (startsWithUUID(next) || textureOf(next).isRandom())
+		known = len(next) >= 16 && looksGenerated(next)
 	}
 	if known && byteAt(s, scheme) == ' ' {
 		if from = skip(s, scheme, isBlank); !quoted {

@@ -96,7 +96,7 @@ func maskCustom(s string, standIn standInFunc) string {
 	return substitute(s, spans, standIn)
 }
 
-var anyStandIn = lazyregexp.New(standInPrefix + `(?:token|password|arguments)(?:-\d+)?`)
+var anyStandIn = lazyregexp.New(standInPrefix + `(?:token|password|arguments|text)(?:-\d+)?`)
 
 // appendMatches skips a match within a stand-in: a text is redacted several times on its way.
 func (p Pattern) appendMatches(spans []span, line string, offset int) []span {

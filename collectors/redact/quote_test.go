@@ -55,7 +55,7 @@ Post "https://chat.example.com/hooks/«<lower>»": EOF
 Post "https://chat.example.com/hooks/«<hex32>»/send": EOF
 Post "https://chat.example.com/hooks/«<mixed>»/send?to=ops": EOF
 GET /notify/«<mixed>» 500
-vendor_«<hex32>» was refused
+«vendor_<hex32>» was refused
 cannot decode «q7Zx/Kp2+vB9wTj4/Hn8Rm3c+Yf6Ld==» here
 login with «k7#Qx!9vZp2$» failed
 secret_id=«<uuid>»; API key «<uuid>»
@@ -63,8 +63,9 @@ map[string][]string{"X-Shop-Token":[]string{"«<uuid>»"}}
 {"Authorization"=>"Vendor «<uuid>»"}
 no client with ID '«x7Q~<mixed>»'
 unlock '«Bl4ckB1rd7x9*»'
-node-token-«<mixed>»
-auth_pass «vrrp4lab»`)
+«node-token-<mixed>»
+auth_pass «vrrp4lab»
+token=«Change4me»: "«Change4me»" is too short`)
 }
 
 func TestSecretDataIsMasked(t *testing.T) {
@@ -83,7 +84,7 @@ secret {"metadata":{"name":"db"}}: failed to read data: EOF`)
 func TestIdentifiersAreKept(t *testing.T) {
 	checkQuotes(t, `web-7d9c8b6f5d-x2kqz on gke-prod-pool-1-9f8e7d6c-zx4w, aks-pool1-31415926-vmss00000A and i-0f1e2d3c4b5a69788
 "etcd-a_kube-system(<hex32>)"
-podUID="<hex32>" key="<uuid>" kubernetes.io/secret/<uuid>-certs pvc-<uuid>
+podUID="<hex32>" key="«<uuid>»" kubernetes.io/secret/<uuid>-certs pvc-<uuid>
 7c3f9e1a5b2d8046 lost 1b9d4f7a3c6e2058, 0x000000c0004f9e1a
 StopPodSandbox for "<hex64>" failed
 containerd://<hex64>
@@ -97,11 +98,10 @@ skipped 01HQ7ZXK2VB9WTJ4HN8RM3CYF6; lost 36001405f3c9a527be04d86a1c490e2d5
 unknown kid "x7Q_<mixed>"; request ID: <mixed>
 KUBE-SVC-X4QZ7KJW2VBN5HGF Standard_NC24ads_A100_v4 TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
 x509.ParsePKCS8PrivateKey CSIMigrationvSphere (*http2ClientConn).RoundTrip Convert_v1beta1_CSIDriver_To_v1 AmazonEKSVPCCNIRole
-?fieldSelector=spec.nodeName%3Dcp-1%2Cstatus.phase%21%3DFailed 20260102T030405Z 2562047h47m16.854775807s
------BEGIN CERTIFICATE-----¶<mixed>¶-----END CERTIFICATE-----`)
+?fieldSelector=spec.nodeName%3Dcp-1%2Cstatus.phase%21%3DFailed 20260102T030405Z 2562047h47m16.854775807s`)
 }
 
-// A random string can happen to read like words. The documentation gives this bound.
+// A random string can happen to read like words.
 func TestFewRandomStringsAreMissed(t *testing.T) {
 	const samples, piece = 2000, 12
 	r := rand.New(rand.NewPCG(2, 2))
@@ -114,8 +114,8 @@ func TestFewRandomStringsAreMissed(t *testing.T) {
 				}
 			}
 			t.Logf("%d of %d characters: %d of %d missed", n, len(alphabet), missed, samples)
-			if missed > samples*3/100 {
-				t.Error("want at most 3%")
+			if missed > samples/200 {
+				t.Error("want at most 0.5%")
 			}
 		}
 	}
@@ -132,9 +132,9 @@ func TestADocumentKeepsItsSyntaxAndItsIDs(t *testing.T) {
 		syntax   Syntax
 		in, want string
 	}{
-		{JSON, `{"n":"` + random + `","message":"` + random + `","a":"door \"one\""}`, `{"n":"` + random + `","message":"redacted-token-2","a":"door \"redacted-token-1\""}`},
+		{JSON, `{"n":"` + random + `","message":"` + random + `","a":"door \"one\""}`, `{"n":"` + random + `","message":"redacted-text-1","a":"door \"redacted-token-1\""}`},
 		{Settings, `up{a="door one",b="x ` + random + `"} 1`, `up{a="door redacted-token-1",b="x ` + random + `"} 1`},
-		{PlainText, "door one\ndoor redacted-token-7 " + random, "door redacted-token-1\ndoor redacted-token-7 redacted-token-2"},
+		{PlainText, "door one\ndoor redacted-token-7 " + random, "door redacted-token-1\ndoor redacted-token-7 redacted-text-1"},
 	} {
 		if got := New(false).Document([]byte(c.in), c.syntax); string(got) != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)

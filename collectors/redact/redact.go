@@ -1,7 +1,8 @@
-// Package redact removes credentials from text: private keys, tokens and passwords.
-// Text and Args find them by their names and shapes. Quote, for what other programs wrote, also masks
-// Secret data and random strings. Value, Messages and Output apply these to structures. A Redactor serves a
-// capture: it also replaces e-mail addresses and, on request, public IP addresses,
+// Package redact keeps secrets out of reports and captures. Text is masked once, where it enters ktriage.
+//
+// Free text that other programs wrote goes through Quote, which keeps only what is known to be harmless. Settings go through
+// Text and Args, which find credentials by their names and shapes. Messages and Value apply these to structures.
+// A Redactor serves a capture: it also replaces e-mail addresses and, on request, public IP addresses,
 // and numbers its stand-ins so that equal values stay equal.
 //
 // It recognises the forms of secrets inside any format and any depth of JSON
@@ -28,19 +29,22 @@
 //   - auth, credentials and creds mask the password of USER:PASSWORD, or a generated value.
 //
 // So secretName and password_file mask nothing. Paths and references such as $PASSWORD stay. So does a sentence, as in
-// "token has expired" or "read password: permission denied". An unquoted value may have several words. In a line of a
-// static token file, the token is masked.
+// "token has expired" or "read password: permission denied". An unquoted value may have several words.
 //
-// # Quoted text
+// # Free text
 //
-// Quote leaves out the arguments of a command line, unless its program belongs to Kubernetes or is one that Kubernetes runs.
+// Quote splits a line into pieces, and replaces each by redacted-text unless one of these holds:
 //
-// It masks the values of a Secret's data and stringData, and of --from-literal. It masks random strings from 16 letters
-// and digits, or from 12 characters with base64 padding or a symbol. It masks hexadecimal strings from 20 digits, so etcd's
-// member IDs stay.
+//   - It consists of known words and small numbers, as FailedMount and worker-12 do. words.txt has the words of upstream's source.
+//   - Its shape is harmless: a number, a time, an address, a version, a flag, a host, a file's path or a generated name.
+//   - The word before it says what it is, as in pod "atlas-0", feature gate Fooo or uid=X. Then it is kept in the whole line.
+//   - It is an ID of what the line is about, such as 64 hexadecimal digits in a line about a container.
 //
-// A random string stays if its shape or its surroundings show an identifier. Examples are a UUID, a ULID, a string after
-// "sha256:" or "request ID", a part of a path, host or image, and a container ID.
+// After a word such as "password" or "token", no shape or topic counts. The path of a URL keeps only known words, unless it belongs
+// to the Kubernetes API or to a registry.
+//
+// A secret can itself be a known word or a number. So Quote also applies Text, masks the values of a Secret's data and bytes that
+// are printed as numbers, and leaves out the arguments of programs that do not belong to Kubernetes or the node.
 package redact
 
 import (
@@ -65,6 +69,7 @@ const (
 	Token      Kind = "token"
 	Password   Kind = "password"
 	Arguments  Kind = "arguments" // of an unknown program
+	Unknown    Kind = "text"      // that is not known to be harmless
 	Email      Kind = "e-mail address"
 	PublicIP   Kind = "public IP address"
 )

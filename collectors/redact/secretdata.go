@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// contextLength bounds how much text around a value is read.
+const contextLength = 400
+
 // secretData finds the values of a Secret, however short or plain they are: below data or stringData
 // in JSON, YAML and Go's syntax, and after kubectl's --from-literal. Their keys stay.
 func secretData(s string) (spans []span) {

@@ -19,6 +19,18 @@ func Text(s string) string {
 	return replace(s, unnumbered)
 }
 
+// Setting is Text that also masks the registered patterns. It is for printing settings, such as a diff or an error about one.
+func Setting(s string) string { return Text(Custom(s)) }
+
+// unmistakable is Text for only those credentials that no sentence can be mistaken for: private keys, tokens with a known
+// prefix, passwords in URLs, and NAME=VALUE.
+func unmistakable(s string) string {
+	if namesKey(s) {
+		s = string(WithoutKeys([]byte(s)))
+	}
+	return substitute(s, find(s, maxDecodings, assigned), unnumbered)
+}
+
 // A standInFunc returns what replaces a secret.
 type standInFunc func(k Kind, value string) string
 
@@ -63,8 +75,7 @@ type span struct {
 
 // replace substitutes standIn's result for each credential.
 func replace(s string, standIn standInFunc) string {
-	spans := find(s, maxDecodings)
-	return substitute(s, append(spans, repeats(s, spans)...), standIn)
+	return substitute(s, find(s, maxDecodings, prose), standIn)
 }
 
 // substitute replaces spans, which may overlap and be in any order.
@@ -88,7 +99,7 @@ func substitute(s string, spans []span, standIn standInFunc) string {
 
 // find returns the credentials of a text; they may overlap. It reads each word once and
 // uses no regular expression, because it runs on every log line that is kept.
-func find(s string, decodings int) (spans []span) {
+func find(s string, decodings int, least binding) (spans []span) {
 	word, decoded := "", 0 // the last word, and the end of what inEscaped has read
 	for i := 0; i < len(s); {
 		var found span
@@ -101,13 +112,13 @@ func find(s string, decodings int) (spans []span) {
 			word = s[i:next]
 			if !isDigit(c) || isLetter(s[next-1]) || next-i > len("255.255.255.255") { // not a number or an address
 				if found = prefixed(s, i, next); found.kind == "" {
-					found = named(s, i, next)
+					found = named(s, i, next, least)
 				}
 			}
 		case c == '\\' || c == '%':
 			if decodings > 0 && i >= decoded && hidesSecret(s, i, word) {
 				start := decoded + strings.LastIndexFunc(s[decoded:i], func(r rune) bool { return r <= ' ' || r == '"' }) + 1
-				more, end := inEscaped(s, start, decodings)
+				more, end := inEscaped(s, start, decodings, least)
 				spans, decoded = append(spans, more...), end
 			}
 			if c == '\\' {
@@ -119,8 +130,6 @@ func find(s string, decodings int) (spans []span) {
 			}
 		case c == '@':
 			found = inDSN(s, i)
-		case c == ',':
-			found = inTokenFile(s, i)
 		}
 		if found.kind != "" {
 			spans = append(spans, found)
@@ -141,29 +150,6 @@ func resumeAfter(s string, secret span) int {
 		return secret.to
 	}
 	return secret.from + blank
-}
-
-// repeats finds the secrets again in their surroundings, where an error message may
-// quote them without their name.
-func repeats(s string, spans []span) (more []span) {
-	const reach, shortest = 1000, 8
-	for _, p := range spans {
-		value, _, _ := strings.Cut(s[p.from:p.to], " ") // the other words may be the message
-		if len(value) < shortest || len(value) > reach || !looksGenerated(value) || !all(value, isBase64URL) {
-			continue
-		}
-		for at, end := max(0, p.from-reach), min(len(s), p.to+reach); ; at += len(value) {
-			n := strings.Index(s[at:end], value)
-			if n < 0 {
-				break
-			}
-			at += n
-			if before := byteAt(s, at-1); at != p.from && !isName(before) && before != '\\' && !isAlnum(byteAt(s, at+len(value))) {
-				more = append(more, span{at, at + len(value), p.kind})
-			}
-		}
-	}
-	return more
 }
 
 // afterBackslashes skips an escape sequence, however often it was escaped again.

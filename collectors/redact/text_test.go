@@ -50,7 +50,6 @@ func TestOnlyTheSecretIsReplaced(t *testing.T) {
 		"db:\n  password: changeme\n  port: 1":               "db:\n  password: redacted-password\n  port: 1",
 		`password="a \"b\" c" user="d"`:                      `password="redacted-password" user="d"`,
 		"\x1b[31mpassword\x1b[0m=changeme a=b":               "\x1b[31mpassword\x1b[0m=redacted-password a=b",
-		`token=Change4me: "Change4me" is too short`:          `token=redacted-token: "redacted-token" is too short`,
 		"next=%2Fa%3Fuser%3Db%26password%3Dchangeme%26c%3D1": "next=%2Fa%3Fuser%3Db%26password%3Dredacted-password%26c%3D1",
 		"q=%7B%22password%22%3A%22changeme%22%7D":            "q=%7B%22password%22%3A%22redacted-password%22%7D",
 		"Authorization: Basic YTpiYw==":                      "Authorization: Basic redacted-token",

@@ -6,30 +6,34 @@ import (
 	"sync"
 )
 
-// Value returns v with Text applied to every string that its exported fields lead to, and Quote
-// to those of the fields that hold messages.
+// Value returns v with Text applied to every string that its exported fields lead to. It is for settings.
 // It copies what it changes, so v may share memory with others. v must have no cycle.
-func Value[T any](v T) T { return walk(v, everything) }
+func Value[T any](v T) T { return walk(v, settings) }
 
-// Messages is Value for the fields named Message or Note, the free text of Kubernetes
-// objects. It skips all else, and so is cheap enough for every object of a list.
+// Messages returns v with Quote applied to the fields that hold the free text of Kubernetes objects.
+// It skips all else, and so is cheap enough for every object of a list.
 func Messages[T any](v T) T { return walk(v, messages) }
 
-// Output is Value for a finished document, and also masks the registered patterns in all its strings.
+// Output is for what ktriage has written from text that was masked where it entered, such as a finding or a report.
+// It masks the registered patterns. It also masks unmistakable credentials, for a field such as an image or an annotation
+// that is no free text. It leaves ktriage's sentences as they are.
 func Output[T any](v T) T {
 	if len(registered()) > 0 {
 		v = walk(v, custom)
 	}
-	return Value(v)
+	return Fields(v)
 }
+
+// Fields is Output without the registered patterns, for values that ktriage goes on to compare.
+func Fields[T any](v T) T { return walk(v, sentences) }
 
 // A scope says which strings are redacted, and how.
 type scope int
 
 const (
-	everything scope = iota // with Text
+	settings   scope = iota // with Text
 	quotations              // with Quote
-	sentences               // with ownProse
+	sentences               // with unmistakable
 	custom                  // with Custom
 	messages                // none, until a field that holds a message
 )
@@ -39,7 +43,7 @@ func (in scope) redactString(v reflect.Value) string {
 	case in == quotations:
 		return Quote(s)
 	case in == sentences:
-		return ownProse(s)
+		return unmistakable(s)
 	case in != custom:
 		return Text(s)
 	case v.Type().PkgPath() != "": // a check ID or another constant
@@ -51,13 +55,8 @@ func (in scope) redactString(v reflect.Value) string {
 
 // ofField returns the scope within a field of that name.
 func (in scope) ofField(name string) scope {
-	switch {
-	case in == everything && name == "Note": // ktriage's own; Messages has seen those of Events
-		return sentences
-	case in != custom && (name == "Message" || name == "Note" || name == "Quotes"):
+	if in == messages && (name == "Message" || name == "Note" || name == "Warning") {
 		return quotations
-	case in == everything && (name == "Summary" || name == "Evidence" || name == "Detail" || name == "Description"):
-		return sentences
 	}
 	return in
 }

@@ -19,7 +19,7 @@ func (Run) offerAdmission(f checks.Finding, o offer) offer {
 	if !found {
 		return o
 	}
-	repairs := slices.DeleteFunc(redact.Value(rejected.Group.Admit()), isRedacted)
+	repairs := slices.DeleteFunc(redact.Fields(rejected.Group.Admit()), isRedacted)
 	if len(repairs) == 0 {
 		return o
 	}
@@ -29,7 +29,7 @@ func (Run) offerAdmission(f checks.Finding, o offer) offer {
 // offerControllerScheduling puts the edit first that gets a controller's pod scheduled.
 func (Run) offerControllerScheduling(f checks.Finding, o offer) offer {
 	for _, waiting := range checks.Attachments[annotate.ControllerPods](f) {
-		steps := redact.Value(waiting.Group.Steps())
+		steps := redact.Fields(waiting.Group.Steps())
 		if len(steps) > 0 && steps[0].Action != nil && !slices.ContainsFunc(steps, isRedacted) {
 			o = o.withBackend(f, steps, nil)
 		}
@@ -43,7 +43,7 @@ func (Run) offerPodStart(f checks.Finding, o offer) offer {
 	if !found {
 		return o
 	}
-	steps := redact.Value(waiting.Group.Steps())
+	steps := redact.Fields(waiting.Group.Steps())
 	repairsByCommand := func(r checks.Remedy) bool { return isRepairRemedy(r) && (r.Action != nil || r.Command != "") }
 	if waiting.WaitForClaim && f.Observation.Logged && !slices.ContainsFunc(steps, repairsByCommand) {
 		return o // the catalogue's advice is the more exact

@@ -35,7 +35,7 @@ import (
 )
 
 // carrier is a word of the text around a secret. It shows that the text got as far as the secret could have.
-const carrier = "zebrafinch"
+const carrier = "frontier"
 
 // A secretSource is a place where a message can hold a secret.
 type secretSource struct {
@@ -341,10 +341,10 @@ func TestNoSecretReachesAnyOutput(t *testing.T) {
 	}
 }
 
-// A secret without a name is masked wherever another program's text is quoted. Flags, annotations and user names are no such text.
-func TestNoRandomStringIsQuoted(t *testing.T) {
+// A word that is not known to be harmless is masked wherever another program's text is quoted. Flags, annotations and user names are no such text.
+func TestNoUnknownWordIsQuoted(t *testing.T) {
 	t.Parallel()
-	planted := secrettest.Planted{Secret: "q7ZxKp2vB9wTj4Hn8Rm3"}
+	planted := secrettest.Planted{Secret: "marmalade"}
 	for _, source := range secretSources {
 		if slices.Contains([]string{"control-plane flags", "manifest", "command line", "annotation", "audit log"}, source.name) {
 			continue
@@ -402,7 +402,7 @@ func TestAReportOfAnOlderVersionIsRedactedWhenRead(t *testing.T) {
 	}
 }
 
-// Reports are redacted as a whole, so ktriage's own commands must not look like secrets.
+// A saved report is redacted as a whole when it is read, so ktriage's own commands must not look like secrets.
 func TestRedactionLeavesSuggestedCommandsAlone(t *testing.T) {
 	t.Parallel()
 	var texts []string

@@ -60,7 +60,7 @@ func Read(in io.Reader) (*Report, error) {
 	if err := r.mend(); err != nil {
 		return nil, fmt.Errorf("read report: %w", err)
 	}
-	return redact.Output(&r), nil // older versions redacted nothing
+	return redact.Output(redact.Value(&r)), nil // the first release redacted nothing
 }
 
 // mend fills in what New always sets, and refuses what it never makes.

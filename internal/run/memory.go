@@ -198,7 +198,7 @@ func (f recordFile) write(r *healthy.Record, path string) error {
 	if path == "" {
 		path = f.newPath(r)
 	}
-	b, err := json.Marshal(redact.Value(r))
+	b, err := json.Marshal(redact.Fields(r))
 	if err == nil {
 		err = os.MkdirAll(f.dir, 0o700)
 	}

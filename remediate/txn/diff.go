@@ -50,7 +50,7 @@ func masked(content []byte) []byte {
 			shown = valueField().ReplaceAllString(shown, "${1}[redacted]")
 		}
 		shown = encoded().ReplaceAllString(shown, "${1}[redacted]")
-		b, previous = fmt.Appendf(b, "%s\x00%x\n", clean(redact.Output(shown)), sha256.Sum256([]byte(raw))), line
+		b, previous = fmt.Appendf(b, "%s\x00%x\n", clean(redact.Setting(shown)), sha256.Sum256([]byte(raw))), line
 	}
 	return b
 }

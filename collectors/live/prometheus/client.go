@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A client speaks the HTTP API that Prometheus, Thanos, Mimir and VictoriaMetrics
@@ -264,7 +265,7 @@ func (c *client) read(status int, text []byte, v any) *collectors.Gap {
 	case err != nil:
 		return collectors.Gapf(collectors.Malformed, "%s returned invalid JSON with status %d", c.name, status)
 	case reply.Status != "success":
-		return collectors.Gapf(collectors.ServerError, "%s: %s", c.name, cmp.Or(reply.Error, "status "+strconv.Itoa(status)))
+		return collectors.Gapf(collectors.ServerError, "%s: %s", c.name, cmp.Or(redact.Quote(reply.Error), "status "+strconv.Itoa(status)))
 	}
 	if err := json.Unmarshal(reply.Data, v); err != nil {
 		return collectors.Gapf(collectors.Malformed, "%s: unexpected API response: %v", c.name, err)

@@ -101,7 +101,7 @@ func render(at command.Place, r checks.Remedy) (command.Line, bool) {
 		return line, ok && redact.Custom(line.Text) == line.Text
 	}
 	line, ok := at.Call(r.Action)
-	return line, ok && !redact.HasStandIn(redact.Output(line.Text))
+	return line, ok && !redact.HasStandIn(redact.Setting(line.Text))
 }
 
 func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {

@@ -43,8 +43,15 @@ func (p *Part) Conceal(name, value string) string {
 	case IsRedacted(value): // its digest would depend on how the stand-ins are numbered
 		return concealedPrefix
 	}
+	return digestOf(value)
+}
+
+func digestOf(value string) string {
 	return fmt.Sprintf("%s (sha256 %.4x)", concealedPrefix, sha256.Sum256([]byte(value)))
 }
+
+// IsSame reports whether two stored values are equal. A record may have the digest of a value that is now stored as it is.
+func IsSame(a, b string) bool { return a == b || a == digestOf(b) || digestOf(a) == b }
 
 // IsComparable reports whether a stored value is equal to another exactly if the settings were.
 func IsComparable(value string) bool { return !IsRedacted(value) || concealed().MatchString(value) }

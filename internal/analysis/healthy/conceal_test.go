@@ -79,3 +79,10 @@ func TestAChangeOfAConcealedValueIsSeen(t *testing.T) {
 		t.Errorf("got %v, want one change without its values", changes)
 	}
 }
+
+func TestAStoredDigestEqualsItsValue(t *testing.T) {
+	const url = "https://id.example.com/realms/staff"
+	if !IsSame(digestOf(url), url) || IsSame(digestOf(url), url+"2") {
+		t.Error("a record with the digest of an issuer's URL must equal that URL, and no other")
+	}
+}

@@ -23,7 +23,7 @@ import (
 
 // File reports whether all of a file's content is known to hold no secret.
 func File(t host.FileType, text string) bool {
-	if !utf8.ValidString(text) || redact.Output(text) != text {
+	if !utf8.ValidString(text) || redact.Setting(text) != text {
 		return false
 	}
 	for line := range strings.Lines(text) {
@@ -60,7 +60,7 @@ func isPlainValue(value string) bool {
 		if strings.Contains(word, "://") {
 			return plainURL().MatchString(word)
 		}
-		return plainWord().MatchString(word) && redact.Quote(word) == word
+		return plainWord().MatchString(word) && redact.Setting(word) == word && !hasRandomPart(word)
 	})
 }
 

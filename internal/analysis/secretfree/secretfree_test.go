@@ -145,3 +145,13 @@ func TestDiffMaskShowsStockFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestThePathOfAnIssuersURLIsNoSecret(t *testing.T) {
+	const url = "https://id.example.com:8443/realms/staff"
+	if !Flag("--oidc-issuer-url", url) {
+		t.Error("the issuer is concealed")
+	}
+	if Flag("--etcd-servers", url) || Flag("--oidc-issuer-url", "https://ops:lantern@id.example.com/realms") {
+		t.Error("another URL with a path, or one with a password, counts as free of secrets")
+	}
+}

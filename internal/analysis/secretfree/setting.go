@@ -14,8 +14,16 @@ func Flag(name, value string) bool {
 	if name == "etcd-servers-overrides" { // group/resource#URL;URL
 		value = strings.NewReplacer("#", ",", ";", ",").Replace(value)
 	}
+	if slices.Contains(issuerFlags, name) {
+		value = issuerURL().ReplaceAllString(value, "$1,$2") // the path is judged like a file's
+	}
 	return isMeasure(value) || (isKnownFlag(name) && isPlainValue(value))
 }
+
+// issuerFlags have a URL that every token states, so its path is no secret.
+var issuerFlags = []string{"oidc-issuer-url", "service-account-issuer", "service-account-jwks-uri"}
+
+var issuerURL = lazyregexp.New(`(https://[\w.:\[\]-]+)(/[^,]*)`)
 
 var listIndex = lazyregexp.New(`\[\d+\]`)
 

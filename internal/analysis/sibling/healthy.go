@@ -76,7 +76,7 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 	changes := r.Compare(healthy.Setup{Parts: i.parts()})
 	for n, d := range ds {
 		was := r.Setup.Find(string(i.Program), i.Node, aspectNames[d.Aspect])
-		same := was != nil && was.Conceal(d.Name, was.Values[d.Name]) == was.Conceal(d.Name, healthy.Value(d.Name, d.Value))
+		same := was != nil && healthy.IsSame(was.Conceal(d.Name, was.Values[d.Name]), was.Conceal(d.Name, healthy.Value(d.Name, d.Value)))
 		ds[n].usual = same && d.Aspect != drift.Files && r.Vouches(was, d.Name) // a file may not have been loaded then
 		if same && d.Aspect != drift.Files && !was.Changed.IsZero() && was.Changed.Before(d.Changed) {
 			ds[n].Changed = was.Changed // the file's later edit was of another setting

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/pods"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -38,7 +39,7 @@ func Search(all []*checks.Check, query string) []*checks.Check {
 		scoreMetric(all, query, score)
 	}
 	words := strings.Fields(strings.ToLower(query))
-	if r, ok := interpret.Message("", query); ok && r.Entry.Check != nil {
+	if r, ok := interpret.Message("", redact.Quote(query)); ok && r.Entry.Check != nil {
 		score[checks.ID(r.Entry.Check.ID)] = inPage
 		if len(words) > 2 { // fewer are more likely search terms than a message
 			score[checks.ID(r.Entry.Check.ID)] = exact

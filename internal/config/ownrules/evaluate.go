@@ -155,7 +155,7 @@ func tell(u checks.Unit, x float64) string {
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 func cut(s string, most int) string {
-	s = redact.Prose(s)
+	s = redact.Setting(s)
 	rs := []rune(s)
 	if len(rs) <= most {
 		return s

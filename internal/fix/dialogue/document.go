@@ -43,7 +43,7 @@ func (l *Loop) writePlan(record *sequence.Record, previews []sequence.Preview) e
 			Preview: preview.Text, CanBeUndone: step.Remedy.Undo != "",
 		}
 		if preview.Obstacle != nil {
-			shown.Obstacle = redact.Output(preview.Obstacle.Error())
+			shown.Obstacle = redact.Setting(preview.Obstacle.Error())
 		}
 		doc.Steps = append(doc.Steps, shown)
 	}

@@ -49,7 +49,7 @@ func caveat(preview sequence.Preview) string {
 	case preview.IsUnneeded:
 		return "At present, this has nothing to change.\n"
 	case preview.Obstacle != nil:
-		reason := strings.ReplaceAll(redact.Output(preview.Obstacle.Error()), "\n", "\n  ")
+		reason := strings.ReplaceAll(redact.Setting(preview.Obstacle.Error()), "\n", "\n  ")
 		return "This is checked again after the earlier steps. At present it would be refused: " + reason + "\n"
 	case preview.Restores:
 		return "This was interrupted. It is first taken back, as shown here, and then repeated if it still fits.\n"

@@ -147,7 +147,7 @@ func (l *Loop) Keep(ctx context.Context, record *sequence.Record) error {
 	}
 	defer unlock()
 	output, err := l.newRunner().Keep(ctx, record)
-	l.print(func(s *layout.Screen) { fixview.Output(s, "", redact.Output(output)) })
+	l.print(func(s *layout.Screen) { fixview.Output(s, "", redact.Setting(output)) })
 	if err == nil {
 		fmt.Fprintf(l.Console.Stdout, "done: plan %s is ended; the cluster stays as it is\n", record.ID)
 	}

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // maxReply bounds an answer: a node has some hundred containers.
@@ -33,7 +35,7 @@ func Open(socket string) (Conn, error) {
 // Call invokes a method of runtime.v1.RuntimeService.
 func (c Conn) Call(ctx context.Context, method string, in []byte) (out []byte, err error) {
 	if err := c.Invoke(ctx, "/runtime.v1.RuntimeService/"+method, in, &out); err != nil {
-		return nil, fmt.Errorf("%s: %s", method, status.Convert(err).Message())
+		return nil, fmt.Errorf("%s: %s", method, redact.Quote(status.Convert(err).Message()))
 	}
 	return out, nil
 }

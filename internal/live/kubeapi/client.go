@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/client-go/rest"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // The time limits of a request with its retries, unless the configuration has one from --request-timeout.
@@ -110,7 +112,7 @@ func (c *Client) Do(ctx context.Context, r Request) error {
 	case last.code >= http.StatusMultipleChoices:
 		var status metav1.Status
 		_ = json.Unmarshal(body, &status) // a proxy's error is no Status
-		return &StatusError{last.code, cmp.Or(status.Message, http.StatusText(last.code)), last.audited}
+		return &StatusError{last.code, cmp.Or(redact.Quote(status.Message), http.StatusText(last.code)), last.audited}
 	case err != nil, r.Out == nil:
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // HOST in a hint stands for the destination.
@@ -65,7 +66,7 @@ func (f ending) lastWords() string {
 
 func (f ending) gapf(r collectors.Reason, detail, hint string) *collectors.Gap {
 	hint = strings.NewReplacer("USER@HOST", "USER@HOST", "=HOST", "=HOST", "ssh HOST", "ssh "+f.host.String(), "HOST", f.host.login).Replace(hint)
-	return collectors.Gapf(r, "ssh %s: %s", f.host, collectors.Quotation(detail)).With(hint)
+	return collectors.Gapf(r, "ssh %s: %s", f.host, collectors.Quotation(redact.Quote(detail))).With(hint)
 }
 
 // gap says why a session failed.

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // Message interprets a termination message, a status condition or other text of
 // one or more lines. It returns the best-ranked trouble, and false if there is none.
+// Like the lines of Exit and Stuck, the text must have been masked where it entered.
 func Message(by Emitter, text string) (Result, bool) {
-	return best(by, parseLines(strings.Split(redact.Quote(text), "\n")), func(Match) bool { return true })
+	return best(by, parseLines(strings.Split(text, "\n")), func(Match) bool { return true })
 }
 
 // ExitWindow is how long before an exit the line that explains it can be. A component waits up to 30 s for etcd or
@@ -92,7 +92,7 @@ func best(by Emitter, lines []logline.Line, counts func(Match) bool) (r Result, 
 	var s Scanner
 	over := map[*Entry]bool{}
 	for _, l := range slices.Backward(lines) {
-		ms, cleared := s.Scan(by, &l)
+		ms, cleared := s.Classify(by, &l)
 		for _, m := range cleared {
 			over[m.Entry] = true
 		}

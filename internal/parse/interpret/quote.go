@@ -3,7 +3,6 @@ package interpret
 import (
 	"strings"
 
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
@@ -24,7 +23,7 @@ func quote(l *logline.Line, matched string) string {
 	phrases := Chain(strings.Trim(matched, `: "`))
 	first, last := phrases[0], phrases[len(phrases)-1]
 	raw, _, _ := strings.Cut(strings.Trim(matched, `: "`), ": ")
-	links := Chain(phrase.Essence(redact.Prose(sentence(l, raw))))
+	links := Chain(phrase.Essence(sentence(l, raw)))
 	whole := strings.Join(links, ": ")
 	start := 0
 	for len(links) > 1 && len(whole)-start > briefQuote && (first == "" || !strings.Contains(links[0], first)) {
@@ -98,10 +97,10 @@ func wordStart(s string, i, limit int) int {
 	return i
 }
 
-// Shorten redacts a text, and cuts out its middle if it is longer than most bytes:
+// Shorten cuts out the middle of a text if it is longer than most bytes:
 // a message starts with what failed and ends with why.
 func Shorten(s string, most int) string {
-	if s = redact.Prose(s); len(s) > most {
+	if len(s) > most {
 		s = s[:most/2] + ellipsis + s[len(s)-most/2:]
 	}
 	return strings.ToValidUTF8(s, "")

@@ -130,7 +130,7 @@ func (s *Scanner) Scan(by Emitter, l *logline.Line) (matches, cleared []Match) {
 func Redact(l *logline.Line) bool {
 	text, state := l.Text, l.State
 	if l.Text = redact.Quote(text); state != nil {
-		l.State = redact.Value(state)
+		l.State = redact.Messages(redact.Value(state))
 	}
 	return l.Text != text || l.State != state
 }

@@ -84,7 +84,7 @@ func (c *Console) printLabelled(tone layout.Tone, label, message, hint string) {
 
 // printable redacts a text and escapes its control characters, since it may come from a cluster or an untrusted file.
 func (c *Console) printable(text string) string {
-	lines := strings.Split(c.Rename(redact.Output(text)), "\n")
+	lines := strings.Split(c.Rename(redact.Setting(text)), "\n")
 	for i := range lines {
 		lines[i] = term.Clean(lines[i])
 	}
