@@ -13,8 +13,7 @@ type Changes struct {
 	SchemaVersion string `json:"schemaVersion"`
 	From          Side   `json:"from"`
 	To            Side   `json:"to"`
-	// Differs says why the reports may be of
-	// different clusters, or in the wrong order.
+	// Differs is set if the second report is not a newer one of the same cluster. No problem is gone then.
 	Differs string        `json:"differs,omitempty"`
 	Status  checks.Status `json:"status"` // the worst of what is new, worse or unseen
 	Changes []Change      `json:"changes"`

@@ -18,6 +18,8 @@ type Basis struct {
 	Symptoms []Reading `json:"symptoms,omitempty"`
 	// Victims are the workloads that must move on. An outage has none, because any workload shows its end.
 	Victims []pending.Victim `json:"victims,omitempty"`
+	// From is the run that had it. It is not stored, because its report has it.
+	From Stamp `json:"-"`
 }
 
 // A Reading is one finding of a basis.
@@ -58,6 +60,7 @@ func (r *Report) Find(check checks.ID, target collectors.Target) Finding {
 // BasisOf returns the basis of one of the report's problems.
 func (r *Report) BasisOf(p Problem) Basis {
 	b := r.Find(p.Check, p.Target).Basis()
+	b.From = r.Stamp()
 	for _, a := range p.Also {
 		b.Causes = append(b.Causes, r.Find(a.Check, a.Target).Reading())
 	}
@@ -95,6 +98,7 @@ const (
 	FateSkipped                // the run did not look for it
 	FateUnknown                // the check has no result
 	FateUnread                 // a source that showed it did not answer
+	FateElsewhere              // the run is of another cluster, or older
 )
 
 // A Recheck is the fate of an earlier problem.
@@ -111,9 +115,12 @@ func (c Recheck) IsUnseen() bool { return c.Fate >= FateSkipped }
 // HasEnded reports whether the run shows that the problem is over.
 func (c Recheck) HasEnded() bool { return c.Fate <= FateUnlisted }
 
-// Recheck holds the one rule for the end of a problem: the data that showed it must have been read again, and its
-// victims must have moved on.
+// Recheck holds the one rule for the end of a problem: a newer run of the same cluster must have read the data that
+// showed it again, and its victims must have moved on.
 func (r *Report) Recheck(b Basis) Recheck {
+	if why := b.From.Objection(r.Stamp()); why != "" && len(b.Causes) > 0 {
+		return Recheck{FateElsewhere, b.Causes[0], why}
+	}
 	c := r.recheckFindings(b)
 	if !c.HasEnded() || len(b.Causes) == 0 {
 		return c

@@ -8,15 +8,26 @@ import (
 
 // Tracking is what a series of scheduled runs remembers of its problems. Its contents are not a contract.
 type Tracking struct {
+	// Cluster is what this run and those before it knew of their cluster.
+	Cluster ClusterRef `json:"cluster,omitzero"`
+	// Serial grows with each change of a store. Unlike the time of a run, it does not depend on a clock.
+	Serial int `json:"serial,omitempty"`
+	// Aside is set if the run has not become the latest of its store, because it is older or of another cluster.
+	Aside bool `json:"aside,omitempty"`
 	// Receivers are those to which the series announces.
 	Receivers []Receiver `json:"receivers,omitempty"`
 	Incidents []Incident `json:"incidents,omitempty"`
 	// Blind is set from a run that cannot check the cluster until one that can. ToldBlind are the receivers who last heard that it cannot.
 	Blind     bool       `json:"blind,omitempty"`
 	ToldBlind []Receiver `json:"toldBlind,omitempty"`
+	// BlindKey is the key of the last change of Blind.
+	BlindKey string `json:"blindKey,omitempty"`
 	// Cadence is kept only by a series whose runs cannot store their report while they are locked out.
 	Cadence Cadence `json:"cadence,omitzero"`
 }
+
+// IsAside reports whether a scheduled run has not become the latest of its store.
+func (r *Report) IsAside() bool { return r.Tracking != nil && r.Tracking.Aside }
 
 // A Cadence is when the runs of a series have stored their reports.
 type Cadence struct {
@@ -62,6 +73,8 @@ type Incident struct {
 	Basis Basis `json:"basis,omitzero"`
 	// Owed is what each receiver has not been sent yet.
 	Owed map[Receiver]Notice `json:"owed,omitempty"`
+	// Keys identify those notices, so that a repeated delivery can be recognised.
+	Keys map[Receiver]string `json:"keys,omitempty"`
 }
 
 // An IncidentState says what the last run knew of an incident.

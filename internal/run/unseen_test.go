@@ -193,6 +193,12 @@ func TestKnownLossesEndNoProblem(t *testing.T) {
 	}
 }
 
+// asNextRun makes the report of another lab's capture that of a later run on the same cluster.
+func asNextRun(r, before *report.Report) *report.Report {
+	r.StartedAt, r.Cluster.ID, r.Cluster.Server = before.StartedAt.Add(15*time.Minute), before.Cluster.ID, before.Cluster.Server
+	return r
+}
+
 func TestDataThatIsReadAgainEndsAProblem(t *testing.T) {
 	t.Parallel()
 	healthy := newStage(t, "fresh").Capture
@@ -208,8 +214,7 @@ func TestDataThatIsReadAgainEndsAProblem(t *testing.T) {
 		{"another member cannot be read", "slow-fsync-follower", "etcd-cp-1:2381", report.IncidentEnded},
 	} {
 		before, after := firstRun(t, newStage(t, c.fault).Capture), replayWithout(t, healthy, lossOf(c.lost), lossGaps[0])
-		after.StartedAt = before.StartedAt.Add(15 * time.Minute)
-		deliver.Track(after, before)
+		deliver.Track(asNextRun(after, before), before)
 		if got := after.Tracking.Incidents[0]; got.State != c.want {
 			t.Errorf("%s: %s on %s is %s, want %s", c.name, got.Problem.Check, got.Problem.Target, got.State, c.want)
 		}
@@ -227,7 +232,7 @@ func TestReportsWithoutSourcesEndNoUnreadProblem(t *testing.T) {
 	if got := endings(before, replayWithout(t, rec, lossOf("scrape kube:"), lossGaps[1])); got != nil {
 		t.Errorf("without metrics: %q", got)
 	}
-	if got := endings(before, replayWithout(t, newStage(t, "fresh").Capture, loss{}, nil)); !slices.Contains(got, "report ends "+string(before.Problems[0].Check)) {
+	if got := endings(before, asNextRun(replayWithout(t, newStage(t, "fresh").Capture, loss{}, nil), before)); !slices.Contains(got, "report ends "+string(before.Problems[0].Check)) {
 		t.Errorf("on a healthy cluster: %q", got)
 	}
 }

@@ -11,13 +11,14 @@
 //   - gone: checked again and resolved.
 //   - seen: unknown before, ok now.
 //
+// Only a newer run of the same cluster shows that something is gone or better. All trouble of another cluster is new.
+//
 // Problems are matched by their identity, and other findings by check and target.
 // A symptom that changed with its problem is grouped under it (of in JSON); -v lists each.
 package diff
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -64,13 +65,20 @@ func read(r *report.Report) side {
 
 // Compare tells what the report to says otherwise than from, which is older.
 func Compare(from, to *report.Report) *report.Changes {
-	out := &report.Changes{SchemaVersion: report.SchemaVersion, From: from.Side(), To: to.Side(), Differs: differs(from, to), Changes: []report.Change{}}
+	out := &report.Changes{SchemaVersion: report.SchemaVersion, From: from.Side(), To: to.Side(), Differs: from.Stamp().Objection(to.Stamp()), Changes: []report.Change{}}
 	a, b := read(from), read(to)
+	isOther := from.Stamp().Cluster.IsOther(to.Stamp().Cluster)
 	for k, was := range a.by {
 		is, isListed := b.by[k]
 		c, ok := vanished(was)
 		if isListed {
 			c, ok = changed(was, is)
+		}
+		if isOther && was.Status.Bad() && is.Status.Bad() {
+			c.Kind, c.Before, c.Note, ok = report.NewTrouble, nil, "the first report has it too, but for another cluster", true
+		}
+		if c.Kind == report.Better && out.Differs != "" {
+			c.Kind, c.Note = report.Unseen, "it was critical, and may still be; "+out.Differs
 		}
 		if ok && c.Kind == report.Gone {
 			if recheck := recheck(was, from, to); recheck.IsUnseen() {
@@ -155,6 +163,7 @@ func vanished(was report.Finding) (report.Change, bool) {
 // a line in a log, ends with its problem.
 func recheck(was report.Finding, from, to *report.Report) report.Recheck {
 	basis := was.Basis()
+	basis.From = from.Stamp()
 	isOwn := func(s report.Symptom) bool { return keyOf(was) == key{s.Check, s.Target.String()} }
 	for _, p := range from.Problems {
 		if incident.IsCauseOf(p, was.Check, was.Target) {
@@ -290,19 +299,4 @@ func status(to *report.Report, cs []report.Change) checks.Status {
 		}
 	}
 	return worst
-}
-
-// differs says why two reports may not be of one cluster, or are the wrong way
-// round.
-func differs(from, to *report.Report) string {
-	a, b := from.Cluster, to.Cluster
-	switch {
-	case a.Server != "" && b.Server != "" && a.Server != b.Server:
-		return fmt.Sprintf("the reports are of different API servers, %s and %s, and may be of different clusters", a.Server, b.Server)
-	case a.Server == "" && b.Server == "" && a.Name != "" && b.Name != "" && a.Name != b.Name:
-		return fmt.Sprintf("the reports are of clusters of different names, %s and %s", a.Name, b.Name)
-	case to.StartedAt.Before(from.StartedAt):
-		return "the second report is older than the first"
-	}
-	return ""
 }

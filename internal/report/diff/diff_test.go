@@ -92,3 +92,30 @@ func TestReportsOfTwoClustersAreToldSo(t *testing.T) {
 		t.Errorf("differs %q", c.Differs)
 	}
 }
+
+func TestOnlyANewerRunOfTheSameClusterEndsAProblem(t *testing.T) {
+	const fsync = "etcd-wal-fsync-slow etcd/1 "
+	here, there := report.Cluster{Server: "https://a"}, report.Cluster{Server: "https://b"}
+	for _, tc := range []struct {
+		name    string
+		cluster report.Cluster
+		later   time.Duration
+		status  string
+		want    report.ChangeKind
+	}{
+		{"a newer run", here, time.Minute, "ok", report.Gone},
+		{"an older run", here, -time.Minute, "ok", report.Unseen},
+		{"an older run with a warning", here, -time.Minute, "warning", report.Unseen},
+		{"a run that names no cluster", report.Cluster{}, time.Minute, "ok", report.Unseen},
+		{"another cluster", there, time.Minute, "ok", report.Unseen},
+		{"another cluster with the same problem", there, time.Minute, "critical", report.NewTrouble},
+	} {
+		from, to := reporttest.Made(fsync+"critical"), reporttest.Made(fsync+tc.status)
+		from.Cluster, from.StartedAt = here, reporttest.Noon
+		to.Cluster, to.StartedAt = tc.cluster, reporttest.Noon.Add(tc.later)
+		c := Compare(from, to)
+		if c.Changes[0].Kind != tc.want || (c.Status == checks.OK) != (tc.want == report.Gone) {
+			t.Errorf("%s: got %q with the status %s, want %s", tc.name, told(c), c.Status, tc.want)
+		}
+	}
+}

@@ -9,8 +9,9 @@
 // A problem without such an incident can still be an old one that is diagnosed differently. For example, one run sees an
 // expired Lease, and the next one sees the flag on which the scheduler exits. See explains.
 //
-// An incident ends when no problem continues it, the data that showed it was read again, and its victims have moved on
-// ([report.Report.Recheck]). For example, that of a pod that lacks CPU stays open while all nodes are cordoned.
+// An incident ends when no problem continues it, a newer run of its cluster has read the data that showed it again, and
+// its victims have moved on ([report.Report.Recheck]). For example, that of a pod that lacks CPU stays open while
+// all nodes are cordoned. No problem of another cluster continues it.
 //
 // Reports of releases without identities are compared by check and target.
 package incident
@@ -46,6 +47,7 @@ func In(r *report.Report) []report.Incident {
 			if j := slices.IndexFunc(r.Problems, x.Problem.Is); j >= 0 && len(x.Basis.Causes) == 0 && x.State != report.IncidentEnded {
 				all[i].Basis = r.BasisOf(r.Problems[j]) // an older release stored none
 			}
+			all[i].Basis.From = r.Stamp()
 		}
 		return all
 	}
@@ -136,6 +138,12 @@ type follower struct {
 	continued map[int]bool // by index of all
 }
 
+// continuable returns the indexes of the open incidents of the run's cluster.
+func (f *follower) continuable() []int {
+	cluster := f.report.Stamp().Cluster
+	return slices.DeleteFunc(f.open(), func(i int) bool { return f.earlier[i].Basis.From.Cluster.IsOther(cluster) })
+}
+
 // open returns the indexes of the earlier incidents that have not ended.
 func (f *follower) open() (indexes []int) {
 	for i := range f.earlier {
@@ -162,12 +170,13 @@ func (f *follower) advance(i int, p sighting, parts []identity.Identity) {
 	x, now := &f.all[i], f.report.StartedAt
 	p.basis = p.basis.For(parts)
 	newlyFails := p.NewlyFails(x.Problem.Work, x.Problem.Impact)
+	mayEnd := x.Basis.From.Objection(f.report.Stamp()) == ""
 	wasAccepted := x.State == report.IncidentAccepted && !f.continued[i]
 	if wasAccepted && f.report.LacksAcceptances && isNoWorse(p.Status, x.Worst) && !newlyFails {
 		p.state = report.IncidentAccepted
 	}
 	switch {
-	case p.state == report.IncidentAccepted && x.Exceeded && !f.continued[i]: // what was announced is over
+	case p.state == report.IncidentAccepted && x.Exceeded && !f.continued[i] && mayEnd: // what was announced is over
 		x.State, x.Until, x.Change, f.continued[i] = report.IncidentEnded, now, report.Gone, true
 		f.start(p, parts)
 		return
@@ -213,7 +222,7 @@ func (f *follower) recheck(i int) report.Recheck {
 func (f *follower) continueByParts(p sighting) bool {
 	var hosts []int
 	left := slices.Clone(p.AllParts())
-	for _, i := range f.open() {
+	for _, i := range f.continuable() {
 		had := f.earlier[i].Parts
 		isOwn := func(part identity.Identity) bool { return slices.ContainsFunc(had, part.Overlaps) }
 		own := slices.DeleteFunc(slices.Clone(p.AllParts()), func(part identity.Identity) bool { return !isOwn(part) })
@@ -253,7 +262,7 @@ func (f *follower) spread(hosts []int, p sighting, parts []identity.Identity) {
 
 // continueByDiagnosis looks for an incident that a problem shows from another side.
 func (f *follower) continueByDiagnosis(p sighting) bool {
-	for _, i := range f.open() {
+	for _, i := range f.continuable() {
 		x := &f.all[i]
 		switch {
 		case x.State == report.IncidentAccepted:
@@ -285,7 +294,7 @@ func (f *follower) settleRest() []Followed {
 		switch fate, isUnseen := x.Recheck.Fate, x.Recheck.IsUnseen(); {
 		case fate == report.FateSuppressed:
 			dropped = append(dropped, i)
-		case fate != report.FatePassed && f.isSymptomNow(x.Incident):
+		case fate != report.FatePassed && fate != report.FateElsewhere && f.isSymptomNow(x.Incident):
 			x.Until = f.report.StartedAt
 		case isUnseen && x.State == report.IncidentOpen:
 			x.State, x.Change = report.IncidentUnseen, report.Unseen

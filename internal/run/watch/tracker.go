@@ -35,6 +35,7 @@ type event struct {
 
 // A tracker turns a series of diagnoses into episodes. It has no clock and does no I/O.
 type tracker struct {
+	cluster report.ClusterRef
 	open    []*episode
 	last    *diagnosis // nil before the first
 	horizon time.Time  // what happened up to then has been reported, or was before the start

@@ -75,6 +75,7 @@ type watcher struct {
 	opts       Options
 	folder     folder
 	tracker    tracker
+	others     []tracker // of the clusters that the kubeconfig named earlier
 	trigger    trigger
 
 	usage    collectors.Source // who used the local node; nil elsewhere
@@ -104,8 +105,12 @@ func (w *watcher) run(ctx context.Context, o *run.Origin, open func(context.Cont
 	if w.tracker.last == nil && ctx.Err() == nil {
 		return fmt.Errorf("--for %s ended before the first diagnosis did", w.opts.For)
 	}
-	last := w.tracker.stop()
-	w.emit(last)
+	var last []event
+	for _, w.tracker = range append(w.others, w.tracker) {
+		closed := w.tracker.stop()
+		w.emit(closed)
+		last = append(last, closed...)
+	}
 	switch {
 	case w.broken != nil:
 		return w.broken
@@ -189,6 +194,7 @@ func (w *watcher) full(ctx context.Context, o *run.Origin) {
 	if rep.LookBack != nil && rep.LookBack.State != nil {
 		w.state = rep.LookBack.State
 	}
+	w.track(rep.Stamp().Cluster)
 	first := w.tracker.last == nil
 	w.emit(w.tracker.observe(d))
 	if first {
@@ -204,6 +210,20 @@ func (w *watcher) full(ctx context.Context, o *run.Origin) {
 	w.fullDue = w.tracker.due(d.to.Add(pace))
 	w.learnLayout(ctx, o, d)
 	debug.FreeOSMemory() // the next diagnosis is minutes away
+}
+
+// track chooses the tracker of a cluster. Each diagnosis reads the kubeconfig again, and its current context may have changed.
+func (w *watcher) track(cluster report.ClusterRef) {
+	if w.tracker.cluster.IsOther(cluster) {
+		w.env.Note("the kubeconfig now leads to another cluster, %s; the problems of %s stay open", cluster, w.tracker.cluster)
+		w.others = append(w.others, w.tracker)
+		w.tracker = tracker{}
+		if i := slices.IndexFunc(w.others, func(t tracker) bool { return !t.cluster.IsOther(cluster) }); i >= 0 {
+			w.tracker = w.others[i]
+			w.others = slices.Delete(w.others, i, i+1)
+		}
+	}
+	w.tracker.cluster = w.tracker.cluster.With(cluster)
 }
 
 // learnLayout reads whom to sample from a diagnosis, which costs the cluster nothing.

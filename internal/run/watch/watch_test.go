@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -34,6 +35,9 @@ type stage struct {
 	from, to       time.Duration
 	began          time.Time
 	only           *regexp.Regexp // the URLs that the fault changes; nil for all
+
+	// elsewhere makes the healthy capture, after the fault, that of another API server.
+	elsewhere bool
 
 	mu    sync.Mutex
 	asked []string
@@ -79,6 +83,10 @@ func (s *stage) Fetch(ctx context.Context, r collectors.Request) (*collectors.Re
 	reply, err := rec.Fetch(ctx, r)
 	if err == nil {
 		reply.At = time.Now()
+	}
+	if err == nil && s.elsewhere && time.Since(s.began) >= s.to && strings.HasPrefix(r.URL, "config:") {
+		body, _ := io.ReadAll(reply.Body)
+		reply.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"server":"https://`), []byte(`"server":"https://other.`))))
 	}
 	return reply, err
 }
@@ -169,6 +177,17 @@ func TestAnEpisodeIsReportedAndReplayed(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnotherClusterEndsNoEpisode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		st := newStage(t, "apiserver-down", 0, 88*time.Second)
+		st.elsewhere = true
+		_, got := st.watch(t, 4*time.Minute)
+		if want := []string{"10s present apiserver-unreachable", "4m0s open apiserver-unreachable"}; !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q:\n%s", got, want, &st.stderr)
+		}
+	})
 }
 
 func TestAHealthyClusterIsQuietAndCheap(t *testing.T) {
