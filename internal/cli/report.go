@@ -41,9 +41,10 @@ func (a *app) report() *cobra.Command {
 name: a directory, a ConfigMap, Events in kube-system, a custom resource or a
 webhook. ktriage permissions takes the same flags and prints the RBAC rules.
 
-Changes are computed against the previous report: the latest in --dir, else the
-one in the ConfigMap, else --baseline. Each run continues from the newest usable
-state in them, so a fault that came and went between two runs is reported, once.
+Changes are computed against the last report of the same cluster in --dir or the
+ConfigMap, else against --baseline. An older run ends no problem. Each run
+continues from the newest usable state in them, so a fault that came and went
+between two runs is reported, once.
 A problem is announced when it starts, if it gets worse, and when it ends. What
 could not be delivered is sent by the next run.
 

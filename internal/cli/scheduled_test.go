@@ -110,13 +110,13 @@ func TestAnEpisodeBetweenReportsIsSentOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			api := newThrottlingAPI(t)
+			api, getenv := newThrottlingAPI(t), homeIn(t.TempDir())
 			for i, s := range steps {
 				api.locked(func() { s.change(api) })
 				var out, errs strings.Builder
 				code := execute(t.Context(), Invocation{
 					Args:  append([]string{"ktriage", "report"}, api.flags("--to-configmap", "ops/report", "--events", "--webhook", api.url+"/hook")...),
-					Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }, Now: time.Now,
+					Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: getenv, Now: time.Now,
 				})
 				if code != ExitOK || strings.Contains(out.String(), episode) != (s.says == episode) ||
 					strings.Contains(errs.String(), fresh) != (s.says == fresh) {
@@ -124,7 +124,7 @@ func TestAnEpisodeBetweenReportsIsSentOnce(t *testing.T) {
 				}
 			}
 			api.locked(func() {
-				if api.events != 1 || len(api.messages) != 1 || !strings.Contains(api.messages[0].Text, "APF rejected 500 requests") {
+				if api.events != 1 || len(api.messages) != 1 || !strings.Contains(api.messages[0].Text, "APF rejecting") {
 					t.Errorf("got %d Events and the messages %+v", api.events, api.messages)
 				}
 			})
@@ -154,6 +154,10 @@ func TestServeLeavesNoGap(t *testing.T) {
 		}
 		end()
 	}
+}
+
+func homeIn(dir string) func(string) string {
+	return func(name string) string { return map[string]string{"HOME": dir}[name] }
 }
 
 func stateIn(configMap string) func(string) string {
@@ -239,24 +243,54 @@ func TestAReportIsDeliveredWhetherOrNotItsCaptureCanBeWritten(t *testing.T) {
 	}
 }
 
-func TestTheEndOfALockOutIsAnnouncedWithOnlyAConfigMap(t *testing.T) {
+func TestALockOutIsAnnouncedOnceWithOnlyAConfigMap(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	for name, tc := range map[string]struct {
+		home func() string
+		want []deliver.Access // of each run; the third and the fourth are locked out
+	}{
+		"from a machine with a state directory": {func() string { return home }, []deliver.Access{"", "", "lost", "", "restored", ""}},
+		"from a new pod each time":              {t.TempDir, []deliver.Access{"", "", "lost", "lost again", "resumed", ""}},
+	} {
+		api, known := newThrottlingAPI(t), map[string]bool{}
+		morning := time.Until(time.Now().Truncate(24 * time.Hour).Add(30 * time.Hour))
+		for i, want := range tc.want {
+			api.locked(func() { api.locksOut, api.messages = i == 2 || i == 3, nil })
+			var errs strings.Builder
+			execute(t.Context(), Invocation{
+				Args:  append([]string{"ktriage", "report"}, api.flags("--only", "nodes", "--to-configmap", "ops/report", "--webhook", api.url+"/hook")...),
+				Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: &errs, Getenv: homeIn(tc.home()),
+				Now: func() time.Time { return time.Now().Add(morning + time.Duration(i)*15*time.Minute) },
+			})
+			api.locked(func() {
+				var got deliver.Access
+				for _, m := range api.messages {
+					if got += m.Access; known[m.Key] {
+						got += " again"
+					}
+					known[m.Key] = true
+				}
+				if got != want {
+					t.Errorf("%s: run %d announces %q, want %q:\n%s", name, i+1, got, want, &errs)
+				}
+			})
+		}
+	}
+}
+
+func TestAConfigMapKeepsTheReportOfItsOwnCluster(t *testing.T) {
 	t.Parallel()
 	api := newThrottlingAPI(t)
-	for i, want := range []deliver.Access{"", "", deliver.AccessLost, deliver.AccessResumed, ""} {
-		api.locked(func() { api.locksOut, api.messages = want == deliver.AccessLost, nil })
-		var errs strings.Builder
+	own, other := api.flags(), []string{"--server", api.url, "--from", "demo"}
+	for i, args := range [][]string{own, other, own, other} {
 		execute(t.Context(), Invocation{
-			Args:  append([]string{"ktriage", "report"}, api.flags("--only", "nodes", "--to-configmap", "ops/report", "--webhook", api.url+"/hook")...),
-			Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: &errs, Getenv: func(string) string { return "" },
-			Now: func() time.Time { return time.Now().Add(time.Duration(i) * 15 * time.Minute) },
+			Args:  append([]string{"ktriage", "report", "--to-configmap", "ops/report", "--events"}, args...),
+			Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Getenv: homeIn(t.TempDir()), Now: time.Now,
 		})
 		api.locked(func() {
-			var got deliver.Access
-			for _, m := range api.messages {
-				got += m.Access
-			}
-			if got != want {
-				t.Errorf("run %d announces %q, want %q:\n%s", i+1, got, want, &errs)
+			if !strings.Contains(string(api.configMap), `"status":"ok"`) || api.events != min(i, 1) {
+				t.Errorf("run %d: got %d Events, want %d and the status ok", i+1, api.events, min(i, 1))
 			}
 		})
 	}

@@ -360,14 +360,17 @@ func TestNoUnknownWordIsQuoted(t *testing.T) {
 	}
 }
 
-func TestAFatalLineIsQuotedEverywhereWithoutItsPassword(t *testing.T) {
+func TestAFatalLineIsQuotedInReportsWithoutItsPassword(t *testing.T) {
 	t.Parallel()
 	p := secrettest.All(rand.New(rand.NewPCG(1, 2)))[0]
 	out := everyOutput(t, secretSources[0].open(t, carrier+" "+p.Text))
-	for _, name := range []string{"text", "json", "yaml", "html", "markdown", "junit", "sarif", "github", "webhook", "directory", "capture"} {
+	for _, name := range []string{"text", "json", "yaml", "html", "markdown", "junit", "sarif", "github", "directory", "capture"} {
 		if secrettest.Leak(out[name], p) != "" || !strings.Contains(out[name], carrier) || !strings.Contains(out[name], "redacted-password") {
 			t.Errorf("%s:\n%.2000s", name, out[name])
 		}
+	}
+	if sent := out["webhook"]; secrettest.Leak(sent, p) != "" || strings.Contains(sent, carrier) {
+		t.Errorf("the webhook gets the line:\n%.2000s", sent)
 	}
 }
 

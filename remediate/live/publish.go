@@ -49,9 +49,10 @@ func (k *Kube) PutConfigMap(ctx context.Context, m *corev1.ConfigMap) error {
 	return nil
 }
 
-// LeaveEvent creates an Event.
+// LeaveEvent creates an Event, unless one of its name exists.
 func (k *Kube) LeaveEvent(ctx context.Context, e *corev1.Event) error {
-	if err := k.call(ctx, http.MethodPost, "/api/v1/namespaces/"+url.PathEscape(e.Namespace)+"/events", e, nil); err != nil {
+	err := k.call(ctx, http.MethodPost, "/api/v1/namespaces/"+url.PathEscape(e.Namespace)+"/events", e, nil)
+	if err != nil && !isCode(err, http.StatusConflict) {
 		return fmt.Errorf("leave an event: %w", err)
 	}
 	return nil

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -28,37 +29,73 @@ func (d *Delivery) receivers() (all []report.Receiver) {
 }
 
 // announce sends what each receiver is owed, and records in the report what has arrived. It says what it did, after "; ".
-func (d *Delivery) announce(ctx context.Context, rep *report.Report) (line string) {
+func (d *Delivery) announce(ctx context.Context, rep *report.Report, place deliver.Place) (line string) {
+	owed := func(to report.Receiver) deliver.Update {
+		u := deliver.Owed(rep, d.before, to)
+		if d.before == nil {
+			u.Owner = place.Owner
+		}
+		return u
+	}
+	hasMessage := func(to report.Receiver) bool { return d.before == nil || !owed(to).IsEmpty() }
+	if !d.to.bestEffort && slices.ContainsFunc(d.receivers(), hasMessage) {
+		d.storeAhead(ctx, rep)
+	}
+	line, arrived := d.send(ctx, rep, owed)
+	for _, to := range arrived {
+		deliver.Settle(rep, to)
+	}
+	return line
+}
+
+// announceLate sends what only a run knows that is older than the last one. A failure is not made up for.
+func (d *Delivery) announceLate(ctx context.Context, rep *report.Report) (line string) {
+	present, u := deliver.Late(rep, d.before)
+	if !u.IsEmpty() {
+		line, _ = d.send(ctx, present, func(report.Receiver) deliver.Update { return u })
+	}
+	return line
+}
+
+// send returns what it did, and the receivers that have got their update.
+func (d *Delivery) send(ctx context.Context, rep *report.Report, owed func(report.Receiver) deliver.Update) (line string, arrived []report.Receiver) {
 	if d.to.Events {
-		line += "; " + checks.Count(d.leaveEvents(ctx, rep), "event")
+		left, err := d.leaveEvents(ctx, rep, owed(report.ToEvents))
+		if line += "; " + checks.Count(left, "event"); err != nil {
+			d.lost(err)
+		} else {
+			arrived = append(arrived, report.ToEvents)
+		}
 	}
 	if d.to.hook == nil {
-		return line
+		return line, arrived
 	}
-	p := deliver.ForWebhook(rep, d.before, deliver.Owed(rep, d.before, report.ToWebhook))
+	u := owed(report.ToWebhook)
+	u.StoredIn = d.to.store()
+	p := deliver.ForWebhook(rep, d.before, u)
 	if !d.to.Always && !p.Changed() {
-		return line + "; nothing to send to the webhook"
+		return line + "; nothing to send to the webhook", arrived
+	}
+	if u.StoredIn == "" && d.given == nil { // each run is the first, so it cannot tell a change from a repetition
+		p.Key = deliver.Key(p.Key, rep.StartedAt.UnixNano())
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxAnnouncing)
 	defer cancel()
-	if err := d.to.hook.Send(ctx, p); err != nil {
+	if err := d.to.hook.Send(ctx, p.Key, p); err != nil {
 		d.lost(err)
-		return line
+		return line, arrived
 	}
-	deliver.Settle(rep, report.ToWebhook)
-	return line + "; webhook at " + d.to.hook.Place()
+	return line + "; webhook at " + d.to.hook.Place(), append(arrived, report.ToWebhook)
 }
 
-func (d *Delivery) leaveEvents(ctx context.Context, rep *report.Report) (left int) {
+func (d *Delivery) leaveEvents(ctx context.Context, rep *report.Report, u deliver.Update) (left int, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, maxAnnouncing/3)
 	defer cancel()
-	for _, e := range deliver.Events(deliver.Owed(rep, d.before, report.ToEvents), d.env.Now()) {
+	for _, e := range deliver.Events(rep, u, d.env.Now()) {
 		if err := d.kube.LeaveEvent(ctx, e); err != nil {
-			d.lost(err)
-			return left // the next would fare no better
+			return left, err // the next would fare no better
 		}
 		left++
 	}
-	deliver.Settle(rep, report.ToEvents)
-	return left
+	return left, nil
 }

@@ -4,11 +4,15 @@
 // address; lookBack.note then says so. A run that reaches nothing passes the state on. The state's announced field
 // records the episodes that were sent. A new episode is announced again unless its problem was active in both runs.
 //
+// A run is compared with the last one of its own cluster, which the ledger has. The ledger is stored in a file that a full
+// disk does not block, and in the ConfigMap. Each stored report has its own entry too, in case that is lost.
+//
 // An incident is announced as worse if it becomes critical, makes work fail, or spreads to another node or component. If it only wavers,
 // that is not repeated within a day. One that began and ended while nothing could be delivered is sent as one episode.
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +25,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/incident"
 	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/report/publish/runs"
@@ -40,9 +43,14 @@ type Delivery struct {
 	folder   *runs.Folder // may be nil
 	kube     *writer.Kube // may be nil
 	held     *corev1.ConfigMap
-	unread   error           // why held is not known to be current
-	before   *report.Report  // to compare with; may be nil
-	baseline *healthy.Record // of --baseline; may be nil
+	kept     *report.Report // in held; may be nil
+	unread   error          // why held is not known to be current
+	state    runs.StateFile // of the ledger; may be empty
+	ledger   deliver.Ledger
+	before   *report.Report  // to compare with; may be nil, and may have only what a ledger keeps
+	latest   *report.Report  // the last whole report; may be nil
+	given    *report.Report  // of --baseline; may be nil
+	baseline *healthy.Record // of that report; may be nil
 	// earlier are the reports that may have a state, beside those in the directory.
 	earlier   []stored
 	continued bool // this process has delivered a report
@@ -58,11 +66,11 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 	d := &Delivery{env: env, to: to}
 	if to.Baseline != "" {
 		var err error
-		if d.before, err = env.ReadRun(ctx, "--baseline", to.Baseline); err != nil {
+		if d.given, err = env.ReadRun(ctx, "--baseline", to.Baseline); err != nil {
 			return nil, err
 		}
-		d.baseline = d.before.Baseline()
-		d.earlier = append(d.earlier, stored{report: d.before})
+		d.latest, d.baseline = d.given, d.given.Baseline()
+		d.earlier = append(d.earlier, stored{report: d.given})
 	}
 	if to.bestEffort {
 		d.unread = d.connectForState(kube)
@@ -74,6 +82,9 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 		}
 		if d.kube, err = writer.NewKube(conf, "ktriage/"+env.Version); err != nil {
 			return nil, err
+		}
+		if to.ConfigMap != "" && to.hook != nil {
+			d.state = d.localState(conf)
 		}
 	}
 	if to.ConfigMap != "" {
@@ -88,7 +99,7 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 			env.Note("%v", err)
 			d.earlier = append(d.earlier, stored{err: err})
 		case kept != nil:
-			d.before, d.earlier = kept, append(d.earlier, stored{report: kept})
+			d.latest, d.earlier = kept, append(d.earlier, stored{report: kept})
 		}
 	}
 	if to.Dir != "" {
@@ -96,7 +107,7 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 		if err != nil {
 			return nil, fmt.Errorf("--dir: %w", err)
 		}
-		d.folder = folder
+		d.folder, d.state = folder, folder.State()
 		latest, skipped, err := folder.Latest()
 		if err != nil {
 			folder.Close()
@@ -106,9 +117,11 @@ func Open(ctx context.Context, env *run.Env, kube *run.Kubeconfig, to *Options) 
 			env.Note("an earlier run cannot be read, and is passed over: %v", err)
 		}
 		if latest != nil {
-			d.before = latest
+			d.latest, d.ledger = latest, d.ledger.With(latest)
 		}
 	}
+	_ = d.readState() // another run may be writing it, so only Deliver reports an error
+	d.before = cmp.Or(d.ledger.Owner(), d.given)
 	return d, nil
 }
 
@@ -141,6 +154,7 @@ func (d *Delivery) readConfigMap(ctx context.Context) (*report.Report, error) {
 		d.unread = fmt.Errorf("configmap %s: %w", d.to.ConfigMap, err)
 		return nil, err
 	}
+	d.kept, d.ledger = kept, d.ledger.With(deliver.LedgerIn(held)...).With(kept)
 	if err != nil {
 		return nil, fmt.Errorf("replacing the unreadable report in configmap %s: %w", d.to.ConfigMap, err)
 	}
@@ -169,52 +183,78 @@ type Receipt struct {
 // Deliver tries every destination with a report from Diagnose, which then is the
 // previous report. It also delivers the report of an interrupted run.
 func (d *Delivery) Deliver(ctx context.Context, rep *report.Report) Receipt {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxDelivery)
+	ctx = context.WithoutCancel(ctx)
+	defer d.lock(ctx)()
+	ctx, cancel := context.WithTimeout(ctx, maxDelivery)
 	defer cancel()
-	env, changes := d.env, deliver.Track(rep, d.before, d.receivers()...)
-	if d.to.ConfigMap != "" && d.folder == nil && d.to.hook != nil && !d.continued {
-		deliver.TrackMissedRuns(rep)
-	}
-	line := ""
 	d.failed = false
-	if d.before != nil && !d.to.bestEffort {
-		if differs := diff.Compare(d.before, rep).Differs; differs != "" {
-			env.Note("compared with the report before: %s", differs)
+	d.catchUp(ctx)
+	place := d.locate(rep)
+	d.explain(rep, place)
+	var receipt Receipt
+	var announced string
+	if place.IsLate {
+		announced = d.announceLate(ctx, rep)
+		if len(d.ledger) > 0 { // else it is only older than --baseline
+			rep.Tracking = &report.Tracking{Aside: true}
 		}
+	} else {
+		changes := deliver.Track(rep, d.before, d.receivers()...)
+		if d.to.ConfigMap != "" && d.folder == nil && d.to.hook != nil && !d.continued {
+			deliver.TrackMissedRuns(rep)
+		}
+		if receipt.New = len(changes.News); len(changes.Episodes) > 0 {
+			receipt.Episodes = ", " + deliver.CountEpisodes(changes.Episodes, d.before)
+		}
+		rep.Tracking.Aside = place.IsGuest
+		d.ledger = d.ledger.Record(rep)
+		announced = d.announce(ctx, rep, place) // first, so that the stored report says what has not arrived
+		d.ledger = d.ledger.Record(rep)
 	}
-	announced := d.announce(ctx, rep) // first, so that the stored report says what has not arrived
+	receipt.Places = d.store(ctx, rep, place.IsLate) + announced
+	receipt.Delivered = !d.failed
+	if !place.IsLate {
+		d.before, d.latest, d.earlier, d.continued = rep, rep, []stored{{report: rep}}, true
+	}
+	return receipt
+}
+
+// store writes the ledger and the report. It names each place that was reached, after "; ".
+func (d *Delivery) store(ctx context.Context, rep *report.Report, isLate bool) (line string) {
+	stateErr := d.writeState()
 	if d.folder != nil {
-		file, err := d.folder.Add(rep, d.to.Keep, env.Now())
+		file, err := d.folder.Add(rep, d.to.Keep, d.env.Now())
 		if err != nil {
 			d.lost(fmt.Errorf("--dir: %w", err))
 		} else {
 			line += "; " + file
 		}
+		if stateErr != nil {
+			d.env.Note("--dir: %v", stateErr)
+		}
 	}
 	if d.to.bestEffort {
-		if d.keepState(ctx, rep) {
+		if d.keepState(ctx, rep, isLate) {
 			line += "; configmap " + d.to.ConfigMap
 		}
 	} else if d.to.ConfigMap != "" {
-		if err := d.putConfigMap(ctx, rep); err != nil {
+		if err := d.putConfigMap(ctx, rep, isLate); err != nil {
 			d.lost(err)
 		} else {
 			line += "; configmap " + d.to.ConfigMap
 		}
 	}
-	if d.to.OpenReports {
+	if d.to.ConfigMap != "" && d.kube != nil {
+		d.unread = errors.New("it was not read again")
+	}
+	if d.to.OpenReports && !rep.IsAside() {
 		if where, err := d.putReport(ctx, rep); err != nil {
 			d.lost(err)
 		} else {
 			line += "; " + where
 		}
 	}
-	receipt := Receipt{New: len(changes.News), Places: line + announced, Delivered: !d.failed}
-	if len(changes.Episodes) > 0 {
-		receipt.Episodes = ", " + deliver.CountEpisodes(changes.Episodes, d.before)
-	}
-	d.before, d.earlier, d.continued = rep, []stored{{report: rep}}, true
-	return receipt
+	return line
 }
 
 // DeliverFailure delivers a report without findings for a run that could not start, as when its kubeconfig is gone.
@@ -224,31 +264,34 @@ func (d *Delivery) DeliverFailure(ctx context.Context, cause error) {
 		return
 	}
 	rep := report.Unreadable(d.env.Version, d.before.Source, d.env.Now(), nil)
-	rep.Input, rep.LookBack, rep.LastHealthy = nil, d.before.LookBack, d.before.LastHealthy
+	last := cmp.Or(d.latest, d.before)
+	rep.Input, rep.LookBack, rep.LastHealthy = nil, last.LookBack, last.LastHealthy
 	rep.Cluster.Name, rep.Cluster.Server = d.before.Cluster.Name, d.before.Cluster.Server
 	rep.Sources.NoAccess = redact.Output(collectors.AsGap(cause, collectors.NoPath))
 	d.Deliver(ctx, rep)
 }
 
-// putConfigMap writes the ConfigMap. Of two runs at a time the later stays.
-func (d *Delivery) putConfigMap(ctx context.Context, rep *report.Report) error {
-	if d.kube == nil {
-		return d.unread
-	}
-	defer func() { d.unread = errors.New("it was not read again") }()
+// putConfigMap writes the ledger and the report. The report that is there stays if it is newer, or if this run is a guest.
+func (d *Delivery) putConfigMap(ctx context.Context, rep *report.Report, isLate bool) error {
 	for n := 0; ; n++ {
 		if d.unread != nil { // it may hold a state, or be another's
 			return d.unread
 		}
-		m, err := deliver.ConfigMap(d.held, d.to.Namespace, d.to.Name, rep)
-		if err != nil {
+		m, err := d.held, error(nil)
+		isGuest := d.kept != nil && rep.IsAside() && d.kept.Stamp().Cluster.IsOther(rep.Stamp().Cluster)
+		if d.kept == nil || (!isLate && !isGuest) {
+			if m, err = deliver.ConfigMap(d.held, d.to.Namespace, d.to.Name, rep); err != nil {
+				return err
+			}
+		}
+		if m, err = deliver.WithLedger(m, d.ledger); err != nil {
 			return err
 		}
 		if err = d.kube.PutConfigMap(ctx, m); !errors.Is(err, writer.ErrConflict) || n == 2 {
 			return err
 		}
-		if kept, _ := d.readConfigMap(ctx); !deliver.Older(kept, rep) {
-			return nil // a later run was quicker
+		if kept, _ := d.readConfigMap(ctx); kept != nil && kept.StartedAt.After(rep.StartedAt) {
+			isLate = true // a later run was quicker
 		}
 	}
 }

@@ -82,6 +82,14 @@ func (o *Options) ParseConfigMap() error {
 	return nil
 }
 
+// store names the place that has the full report, or is empty.
+func (o *Options) store() string {
+	if o.Dir == "" && o.ConfigMap != "" {
+		return "ConfigMap " + o.ConfigMap
+	}
+	return o.Dir
+}
+
 // words are the flags of permissions for what is written to a cluster.
 func (o *Options) words() string {
 	out := ""

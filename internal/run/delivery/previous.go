@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/access"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/incident"
+	"github.com/ktriage/ktriage/internal/report/publish/deliver"
 	"github.com/ktriage/ktriage/internal/run"
 )
 
@@ -79,9 +80,9 @@ func (d *Delivery) diagnose(ctx context.Context, o *run.Origin, j run.Job, diagn
 	}
 	rep.LacksAcceptances = d.to.ConfigMap != "" && d.held == nil && d.unread != nil
 	d.succeed(ctx, rep, j.Previous)
-	if rep.Status == checks.OK || rep.Status == checks.Warning {
+	if place := d.locate(rep); !place.IsLate && (rep.Status == checks.OK || rep.Status == checks.Warning) {
 		for _, x := range incident.Follow(incident.In(d.before), rep) {
-			if x.State == report.IncidentUnseen && x.Recheck.Fate == report.FateUnread {
+			if x.State == report.IncidentUnseen && x.Recheck.Fate >= report.FateUnread {
 				rep.AddUnseen(x.Problem, x.Recheck)
 			}
 		}
@@ -106,8 +107,8 @@ func (d *Delivery) succeed(ctx context.Context, rep *report.Report, state *lookb
 	// An API server that was down at the start may be back. Its ConfigMap is about to be replaced.
 	if d.to.ConfigMap != "" && d.unread != nil {
 		kept, _ := d.readConfigMap(context.WithoutCancel(ctx))
-		if kept != nil && kept.StartedAt.Before(rep.StartedAt) && (d.before == nil || kept.StartedAt.After(d.before.StartedAt)) {
-			d.before = kept
+		if kept != nil && kept.StartedAt.Before(rep.StartedAt) && (d.latest == nil || kept.StartedAt.After(d.latest.StartedAt)) {
+			d.latest = kept
 			if late := keptFor(kept, rep.Cluster.Server, rep.StartedAt); late != nil && rep.Kept() == nil {
 				rep.LastHealthy = cmp.Or(rep.LastHealthy, &report.LastHealthy{})
 				rep.LastHealthy.Record = late
@@ -127,7 +128,7 @@ func (d *Delivery) succeed(ctx context.Context, rep *report.Report, state *lookb
 
 // lastHealthy returns the newest record in the earlier reports, or nil.
 func (d *Delivery) lastHealthy(server string, now time.Time) *healthy.Record {
-	last := keptFor(d.before, server, now)
+	last := keptFor(d.latest, server, now)
 	for _, s := range d.earlier {
 		last = healthy.Newest(last, keptFor(s.report, server, now))
 	}
@@ -159,8 +160,8 @@ func (d *Delivery) previous(server string, now time.Time) (state *lookback.State
 	for _, s := range all {
 		if x, err := stateOf(s, server, now); err == nil && (state == nil || x.At().After(state.At())) {
 			state = x
-			if d.before != nil && d.before.StartedAt.After(now.Add(time.Minute)) {
-				d.before = s.report // or the same news would be sent until that time
+			if d.latest != nil && d.latest.StartedAt.After(now.Add(deliver.MaxSkew)) {
+				d.latest = s.report
 			}
 		}
 	}

@@ -94,7 +94,7 @@ func TestARunThatSawNothingKeepsTheState(t *testing.T) {
 		t.Fatal(err)
 	}
 	blind := rt.RunAt("15m")
-	(&Delivery{to: &Options{}, before: before}).succeed(t.Context(), blind, before.LookBack.State)
+	(&Delivery{to: &Options{}, latest: before}).succeed(t.Context(), blind, before.LookBack.State)
 	if got := blind.LookBack.State.At(); !got.Equal(rt.Noon) {
 		t.Errorf("got the state of %s", got)
 	}

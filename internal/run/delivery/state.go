@@ -64,11 +64,11 @@ func (d *Delivery) connectForState(kube *run.Kubeconfig) error {
 
 // keepState writes the ConfigMap and reports whether it did. It prints at most one
 // note, and does not repeat that of the previous run.
-func (d *Delivery) keepState(ctx context.Context, rep *report.Report) bool {
+func (d *Delivery) keepState(ctx context.Context, rep *report.Report, isLate bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, maxStateWait)
 	defer cancel()
 	note := d.deferred
-	err := d.putConfigMap(ctx, rep)
+	err := d.putConfigMap(ctx, rep, isLate)
 	if err != nil {
 		remedy := "check the connection to the API server"
 		switch {

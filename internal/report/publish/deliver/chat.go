@@ -12,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
 
@@ -20,7 +19,7 @@ const (
 	// maxChat bounds a message in bytes. Slack splits one at 4,000 characters, which
 	// would cut a code span; Rocket.Chat's default limit is 5,000, Mattermost's 16,383.
 	maxChat = 3800
-	// maxQuoted bounds a summary or a command in it.
+	// maxQuoted bounds a line or a command in it.
 	maxQuoted = 500
 )
 
@@ -36,20 +35,28 @@ func chat(r, before *report.Report, u Update) string {
 	}
 	open := slices.Clone(r.Problems)
 	tell := func(label string, p report.Problem, details string) {
-		item := label + ": " + headlineAndCause(r, p) + details
-		if len(p.Leads) > 0 {
-			item += "\nCoincides with (a lead, not proof): " + quote(p.Leads[0].Summary)
+		f := faultOf(r, p)
+		item := label + ": " + quote(f.headline())
+		for _, d := range f.details() {
+			item += "\n" + d.label + ": " + quote(d.text)
 		}
-		items = append(items, item+"\nNext: "+nextCommand(p))
-		if p.State != condition.PhaseEnded {
+		items = append(items, item+details+"\nNext: "+nextCommand(p))
+		if p.State != condition.PhaseEnded && !u.IsLate {
 			open = slices.DeleteFunc(open, p.Is)
 		}
+	}
+	headline := func(p report.Problem) string { return quote(faultOf(r, p).headline()) }
+	doctor := pasteable(r.WithFlags("ktriage doctor"), "`ktriage doctor`")
+	if u.Owner != nil {
+		counts = append(counts, "first run on this cluster")
+		items = append(items, "ANOTHER CLUSTER: earlier runs checked a different cluster, "+clusterName(u.Owner.Cluster)+
+			". Its last status was "+u.Owner.Status.String()+". This run says nothing about it.")
 	}
 	switch u.Access {
 	case AccessLost:
 		counts = append(counts, "the cluster cannot be checked")
-		items = append(items, "CANNOT CHECK THE CLUSTER: "+quote(r.Sources.NoAccess.Error())+
-			"\nNo new problem is announced until this is repaired.\nNext: "+pasteable(r.WithFlags("ktriage doctor"), "`ktriage doctor`")+", with the credentials of the scheduled run")
+		items = append(items, "CANNOT CHECK THE CLUSTER: "+quote(whyUnread(r.Sources.NoAccess))+
+			"\nNo new problem is announced until this is repaired.\nNext: "+doctor+", with the credentials of the scheduled run")
 	case AccessRestored:
 		counts = append(counts, "the cluster can be checked again")
 	case AccessResumed:
@@ -63,21 +70,23 @@ func chat(r, before *report.Report, u Update) string {
 	}
 	for _, e := range episodes {
 		label := "AGAIN (" + e.Status.String() + ")"
-		if e.State == condition.PhaseEnded {
+		if u.IsLate {
+			label = "FOUND BY AN OLDER RUN (" + e.Status.String() + ")"
+		} else if e.State == condition.PhaseEnded {
 			label = "BEGAN AND ENDED"
 		}
 		tell(label, e.Problem, phrase.Prefixed("\nWhen: ", during(e.New)))
 	}
 	for _, x := range gone {
-		if item := "ENDED (was " + x.Worst.String() + "): " + quote(x.Problem.Headline()) + about(x); !slices.Contains(items, item) {
+		if item := "ENDED (was " + x.Worst.String() + "): " + headline(x.Problem) + about(x.Incident); !slices.Contains(items, item) {
 			items = append(items, item)
 		}
 	}
 	for _, x := range unseen {
-		items = append(items, "UNKNOWN (was "+x.Worst.String()+", and may still be): "+quote(x.Problem.Headline())+about(x))
+		items = append(items, "UNKNOWN (was "+x.Worst.String()+", and may still be): "+headline(x.Problem)+about(x.Incident))
 	}
 	for _, p := range open {
-		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+quote(p.Headline()))
+		items = append(items, "STILL OPEN ("+p.Status.String()+"): "+headline(p))
 	}
 	count(len(news), "new problem", "")
 	if len(episodes) > 0 {
@@ -86,32 +95,27 @@ func chat(r, before *report.Report, u Update) string {
 	count(len(gone), "problem", "ended")
 	count(len(unseen), "problem", "could not be checked")
 	head := fmt.Sprintf("ktriage on %s: %s. Status now: %s.", clusterName(r.Cluster), cmp.Or(strings.Join(counts, ", "), "nothing new"), r.Status)
+	foot := ""
+	if len(items) > 0 {
+		foot = "\n\nFull report: run " + doctor
+		if u.StoredIn != "" {
+			foot += ", or read it in " + quote(u.StoredIn)
+		}
+	}
 	const room = len("\n\nand 1000000 more in the report")
 	for i, item := range items {
-		if len(head)+len("\n\n")+len(item) > maxChat-room {
-			return fmt.Sprintf("%s\n\nand %d more in the report", head, len(items)-i)
+		if len(head)+len("\n\n")+len(item)+len(foot) > maxChat-room {
+			return fmt.Sprintf("%s\n\nand %d more in the report%s", head, len(items)-i, foot)
 		}
 		head += "\n\n" + item
 	}
-	return head
-}
-
-// headlineAndCause words a problem as the report does: what users notice, and why.
-func headlineAndCause(r *report.Report, p report.Problem) string {
-	statement := answer.OfProblem(r, p, answer.Brief)
-	text := quote(statement.Headline)
-	for _, topic := range []answer.Topic{answer.Cause, answer.Symptom} {
-		if lines := statement.Rows[topic]; len(lines) > 0 {
-			text += "\n" + topic.Label() + ": " + quote(lines[0].Text)
-		}
-	}
-	return text
+	return head + foot
 }
 
 // clusterName adds the API server's address, because kubeadm calls every cluster "kubernetes".
 func clusterName(c report.Cluster) string {
 	name := quote(cmp.Or(c.Name, "cluster"))
-	if address := strings.TrimPrefix(c.Server, "https://"); address != "" && !strings.Contains(c.Name, address) {
+	if address := strings.TrimPrefix(serverAddress(c.Server), "https://"); address != "" && !strings.Contains(c.Name, address) {
 		name += " at " + quote(address)
 	}
 	return name
@@ -152,37 +156,18 @@ func during(periods []report.Period) string {
 	return last
 }
 
-// nextCommand names ktriage fix if that has a plan. Otherwise it quotes the first harmless step, or names the check's page:
-// a command that had to be altered could do harm when pasted, and so could a disruptive one without the report's warnings.
+// nextCommand names ktriage fix if that has a plan, and otherwise the check's page.
+// The report's steps are left out, because their commands and titles can have the values of flags.
 func nextCommand(p report.Problem) string {
-	page := quote("ktriage explain " + string(p.Check))
 	if fix := pasteable(p.FixCommand, ""); p.FixCommand != "" && fix != "" && p.State != condition.PhaseEnded {
 		return fix + " (shows the repair, and asks before it changes anything)"
 	}
-	steps := slices.Concat(p.Steps(), p.OtherRemedies())
-	i := slices.IndexFunc(steps, func(r report.Remedy) bool {
-		return r.Command != "" && r.Role != checks.Verify && (r.Risk == checks.ReadOnly || r.Risk == checks.Safe)
-	})
-	if i < 0 {
-		return page
-	}
-	step := steps[i]
-	commands := []string{step.Command}
-	if step.Risk == checks.ReadOnly && !strings.ContainsAny(step.Command, `'"\({;`) {
-		commands = strings.Split(step.Command, " && ")
-	}
-	if len(step.Command) > maxQuoted ||
-		slices.ContainsFunc(commands, func(c string) bool { return c == "" || inert(c) != c }) {
-		return page
-	}
-	title := quote(step.Title) // it says on which node
-	if step.Risk == checks.Safe {
-		title += " (a change that can be undone)"
-	}
-	return title + "\n`" + strings.Join(commands, "`\n`") + "`"
+	return quote(pageCommand(p.Check))
 }
 
-// quote puts text from a cluster into a code span that it cannot leave.
+func pageCommand(check checks.ID) string { return "ktriage explain " + string(check) }
+
+// quote puts a text into a code span that it cannot leave.
 func quote(s string) string {
 	return "`" + cut(strings.ReplaceAll(inert(s), "://", "[:]//"), maxQuoted) + "`"
 }

@@ -17,6 +17,7 @@ import (
 
 const (
 	reportKey = "report.json.gz"
+	ledgerKey = "announced.json.gz"
 	managed   = "app.kubernetes.io/managed-by"
 	manager   = "ktriage"
 	// maxMap bounds what is put into a ConfigMap; the API server's own bound is
@@ -89,12 +90,28 @@ func ConfigMap(before *corev1.ConfigMap, namespace, name string, r *report.Repor
 			m.Data[AcceptedKey] = accepted
 		}
 	}
-	if n := packed.Len() + len(m.Data["report.txt"]) + len(m.Data[AcceptedKey]); n > maxMap {
+	return m, nil
+}
+
+// LedgerIn returns the ledger that a ConfigMap holds. It is empty for one of an older release, and if it is damaged: the report stands in.
+func LedgerIn(m *corev1.ConfigMap) Ledger {
+	if m == nil {
+		return nil
+	}
+	l, _ := Unpack(m.BinaryData[ledgerKey])
+	return l
+}
+
+// WithLedger returns a copy of a ConfigMap that holds a report, with a ledger beside it.
+func WithLedger(m *corev1.ConfigMap, l Ledger) (*corev1.ConfigMap, error) {
+	packed, err := l.Pack()
+	if err != nil {
+		return nil, err
+	}
+	m = m.DeepCopy()
+	m.BinaryData[ledgerKey] = packed
+	if n := len(packed) + len(m.BinaryData[reportKey]) + len(m.Data["report.txt"]) + len(m.Data[AcceptedKey]); n > maxMap {
 		return nil, fmt.Errorf("the compressed report is %d bytes, over the ConfigMap limit of %d", n, maxMap)
 	}
 	return m, nil
 }
-
-// Older reports whether what a ConfigMap holds is from before a report, so that
-// it gives way. What cannot be read gives way too.
-func Older(kept, r *report.Report) bool { return kept == nil || !kept.StartedAt.After(r.StartedAt) }

@@ -14,6 +14,7 @@ import (
 	openreports "github.com/openreports/reports-api/apis/openreports.io/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/yaml"
 
 	"github.com/ktriage/ktriage/internal/report"
@@ -69,12 +70,12 @@ func TestEvents(t *testing.T) {
 		r.Problems = append(r.Problems, r.Problems[0])
 	}
 	r.Problems[0].Cause = strings.Repeat("日本", 2000)
-	es := Events(Track(r, nil), now)
+	es := Events(r, Track(r, nil), now)
 	if len(es) != MaxEvents || !strings.Contains(es[MaxEvents-1].Message, "that have changed have no Event") {
 		t.Fatalf("%d events, the last says %s", len(es), es[len(es)-1].Message)
 	}
 	for _, e := range es {
-		if len(e.Message) > 1024 || strings.ContainsAny(e.Message, "\x1b\n\x00") || e.Namespace != e.InvolvedObject.Namespace || e.GenerateName == "" {
+		if len(e.Message) > 1024 || strings.ContainsAny(e.Message, "\x1b\n\x00") || e.Namespace != e.InvolvedObject.Namespace || len(validation.IsDNS1123Subdomain(e.Name)) > 0 {
 			t.Errorf("the API server would refuse it, or a terminal would obey it: %d bytes: %q", len(e.Message), e.Message)
 		}
 		if !strings.Contains(e.Message, "ktriage explain") {
@@ -99,8 +100,8 @@ func TestAConfigMapHoldsTheReport(t *testing.T) {
 	if err != nil || next.ResourceVersion != "7" || next.Annotations["mine"] != "stays" {
 		t.Errorf("%+v %v", next, err)
 	}
-	if !Older(nil, r) || !Older(r, r) || Older(&report.Report{StartedAt: r.StartedAt.Add(1)}, r) {
-		t.Error("the later report does not stay")
+	if next, err = WithLedger(next, Ledger{r}); err != nil || len(LedgerIn(next)) != 1 || len(LedgerIn(next)[0].Tracking.Incidents) != len(r.Problems) {
+		t.Errorf("the ledger lacks the report's problems: %v", err)
 	}
 	for name, bad := range map[string]*corev1.ConfigMap{
 		"not packed": {ObjectMeta: metav1.ObjectMeta{Labels: m.Labels}, BinaryData: map[string][]byte{reportKey: []byte("x")}},

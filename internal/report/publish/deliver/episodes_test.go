@@ -78,7 +78,7 @@ func TestAnEpisodeIsNewsOnce(t *testing.T) {
 				labels = strings.Join(regexp.MustCompile(`(?m)^[A-Z]{3}[A-Z ]*[A-Z]|^NEW`).FindAllString(p.Text, -1), ", ")
 			}
 			got = append(got, labels)
-			events := slices.DeleteFunc(Events(update, rt.Noon), func(e *corev1.Event) bool { return e.Reason != "ControlPlaneEpisode" })
+			events := slices.DeleteFunc(Events(r, update, rt.Noon), func(e *corev1.Event) bool { return e.Reason != "ControlPlaneEpisode" })
 			if episode := labels == "BEGAN AND ENDED" || labels == "AGAIN"; (len(events) == 1) != episode || len(p.Episodes) != len(events) {
 				t.Errorf("%s: %q has %d episodes and %d Events", tc.name, labels, len(p.Episodes), len(events))
 			}
@@ -106,28 +106,30 @@ func TestAReportWithoutAnnouncementsCountsAsSent(t *testing.T) {
 }
 
 func TestText(t *testing.T) {
-	quota := report.Problem{Check: "etcd-db-quota-usage", Target: rt.Target("etcd/cp-1"), Status: checks.Warning, Summary: "database fills 90% of its quota", State: condition.PhaseOngoing}
+	quota := report.Problem{Check: "etcd-db-quota-usage", Target: rt.Target("etcd/cp-1"), Status: checks.Warning, Summary: "database fills 90% of its quota", State: condition.PhaseOngoing, Condition: condition.DBNearQuota}
 	fixed := quota
 	fixed.Target = rt.Target("etcd/cp-3")
 	recurring := rt.Stall(rt.Period("1m", "2m"), rt.Period("4m", "5m"), rt.Period("7m", "8m"))
-	recurring.Leads = []report.Lead{{Summary: "CronJob ops/backup ran at 3 of 3 episodes"}}
+	recurring.Condition, recurring.Leads = condition.WALFsyncSlow, []report.Lead{{Summary: "CronJob ops/backup ran at 3 of 3 episodes"}}
 	rejected := rt.Stall(rt.Sometime("10s", "15m"))
 	rejected.Check, rejected.Target, rejected.Description = "apf-requests-rejected", rt.Target("apiserver/cp-1"), checks.Description{Cause: "rejected 40 requests"}
 	got := sent(rt.RunAt("15m", quota, recurring, rejected), rt.RunAt("0s", quota, fixed)).Text
 	want := strings.ReplaceAll(`ktriage on "prod": 1 new problem, 1 episode between runs, 1 problem ended. Status now: warning.
 
-NEW (warning): "etcd on cp-2 has a slow disk: WAL fsync took over 1s (at times, but not now)"
-Coincides with (a lead, not proof): "CronJob ops/backup ran at 3 of 3 episodes"
-Next: "see what writes to the disk"
-"iostat -x 1 5"
+NEW (warning): "etcd/cp-2: WAL fsync slow"
+Failed check: "every etcd member has fast WAL fsync"
+Next: "ktriage explain etcd-wal-fsync-slow"
 
-BEGAN AND ENDED: "kube-apiserver on cp-1: rejected 40 requests"
+BEGAN AND ENDED: "apiserver/cp-1: fails the check apf-requests-rejected"
+Failed check: "API Priority and Fairness rejects no request"
 When: between Jan 02 12:00:10 and 12:15:00 (UTC)
 Next: "ktriage explain apf-requests-rejected"
 
-ENDED (was warning): "etcd on cp-3: database fills 90% of its quota"
+ENDED (was warning): "etcd/cp-3: database near quota"
 
-STILL OPEN (warning): "etcd on cp-1: database fills 90% of its quota"`, `"`, "`")
+STILL OPEN (warning): "etcd/cp-1: database near quota"
+
+Full report: run "ktriage doctor"`, `"`, "`")
 	if got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
@@ -141,7 +143,7 @@ func TestClusterTextStaysInItsCodeSpan(t *testing.T) {
 	r := rt.RunAt("0s", slices.Repeat([]report.Problem{p}, 200)...)
 	r.Cluster.Name = attack
 	text := sent(r, nil).Text
-	if len(text) > 4000 || !strings.HasSuffix(text, " more in the report") {
+	if len(text) > 4000 || !strings.Contains(text, " more in the report\n") {
 		t.Errorf("%d bytes, ending in %q", len(text), text[len(text)-40:])
 	}
 	if active := regexp.MustCompile("[<>&@]|://|``|kubectl").FindString(text); active != "" {
@@ -160,25 +162,39 @@ func TestAProblemWithAPlanLeadsToFix(t *testing.T) {
 	}
 }
 
-func TestACommandIsExactAndHarmlessOrLeftOut(t *testing.T) {
-	const page = "`ktriage explain c`"
-	const curl = "ssh root@cp-1 curl https://127.0.0.1:2381/metrics | grep 'fsync.*'"
+func TestPathsAndAddressesAreNoNames(t *testing.T) {
 	for _, tc := range []struct {
-		command string
-		risk    checks.Risk
-		want    string
+		target  string
+		subject condition.Ref
+		want    string // the target, and where the headline places it
 	}{
-		{curl, checks.ReadOnly, "`on cp-1`\n`" + curl + "`"},
-		{"kubectl cordon n", checks.Safe, "`on cp-1` (a change that can be undone)\n`kubectl cordon n`"},
-		{"iostat && pidstat", checks.ReadOnly, "`on cp-1`\n`iostat`\n`pidstat`"},
-		{"kubectl get pod 'a && reboot && b'", checks.ReadOnly, page},
-		{"cp a b && rm a", checks.Safe, page},
-		{"ls > a", checks.ReadOnly, page},
-		{strings.Repeat("x", 600), checks.ReadOnly, page},
-		{"etcdctl member remove 1", checks.Dangerous, page},
+		{"controllers/shop/web", condition.Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}, "controllers/shop/web, Deployment shop/web"},
+		{"certificates/apiserver/cp-1", condition.Ref{Kind: condition.RefCertificate, Program: condition.APIServer, Node: "cp-1", Name: "apiserver"},
+			"certificates/apiserver/cp-1, kube-apiserver certificate on cp-1"},
+		{"certificates/srv/private/tls.crt", condition.Ref{Kind: condition.RefFile, Node: "cp-1", Name: "/srv/private/tls.crt"}, "certificates, file on cp-1"},
+		{"certificates/srv/private/tls.crt", condition.Ref{}, "certificates, certificates"},
+		{"etcd/private.example:2379", condition.Ref{Kind: condition.RefProcess, Program: condition.Etcd, Name: "private.example:2379"}, "etcd, etcd"},
+		{"etcd/etcd-1", condition.Ref{Kind: condition.RefProcess, Program: condition.Etcd, Name: "etcd-1"}, "etcd/etcd-1, etcd/etcd-1"},
+		{"topology/kube-apiserver/cp-1/mount-private", condition.Ref{}, "topology/kube-apiserver/cp-1, topology/kube-apiserver/cp-1"},
+		{"pods/shop/what a log said", condition.Ref{Kind: condition.RefPod, Namespace: "shop", Name: "what a log said"}, "pods/shop, Pods in shop"},
 	} {
-		if got := nextCommand(report.Problem{Check: "c", Remedies: []report.Remedy{{Title: "on cp-1", Command: tc.command, Risk: tc.risk}}}); got != tc.want {
-			t.Errorf("got %s, want %s", got, tc.want)
+		f := newFault(&report.Report{}, "c", rt.Target(tc.target), tc.subject, nil)
+		if got := f.target.String() + ", " + f.where; got != tc.want {
+			t.Errorf("got %q, want %q", got, tc.want)
 		}
+	}
+}
+
+// A run that can read no store has only its own findings to make a key of.
+func TestTheKeyOfARunWithoutAPredecessor(t *testing.T) {
+	key := func(at, id string) string {
+		r := rt.RunAt(at, pending("trainer"))
+		r.Cluster.ID = id
+		u := Track(r, nil)
+		return ForWebhook(r, nil, u).Key + Events(r, u, r.StartedAt)[0].Name
+	}
+	first := key("0s", "aaaaaa")
+	if next, nextDay, other := key("15m", "aaaaaa"), key("24h", "aaaaaa"), key("0s", "bbbbbb"); next != first || nextDay == first || other == first {
+		t.Errorf("got %s, then %s, a day later %s, and for another cluster %s", first, next, nextDay, other)
 	}
 }

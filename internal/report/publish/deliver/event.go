@@ -29,14 +29,15 @@ const (
 
 // Events are those that a run leaves: one for each problem that is news, then one
 // for each that had an episode since the run before, and one for each that has ended.
-func Events(u Update, now time.Time) []*corev1.Event {
+// Each is named after its key, so the API server refuses a second one for the same change.
+func Events(r *report.Report, u Update, now time.Time) []*corev1.Event {
 	type item struct {
 		report.Problem
-		reason, state, note string
+		key, reason, state, note string
 	}
 	var items []item
 	for _, n := range u.News {
-		x := item{n.Problem, "ControlPlaneProblem", n.Status.String(), concerns(n.Incident)}
+		x := item{n.Problem, n.Key, "ControlPlaneProblem", n.Status.String(), concerns(n.Incident)}
 		if n.Kind == report.Worse {
 			x.reason = "ControlPlaneProblemWorse"
 		}
@@ -46,25 +47,32 @@ func Events(u Update, now time.Time) []*corev1.Event {
 		items = append(items, x)
 	}
 	for _, e := range u.Episodes {
-		x := item{e.Problem, "ControlPlaneEpisode", string(e.State), ""}
+		x := item{e.Problem, e.Key, "ControlPlaneEpisode", string(e.State), ""}
+		if u.IsLate {
+			x.state = e.Status.String() + " in an older run"
+		}
 		if len(e.New) > 0 {
 			x.note = "; " + during(e.New)
 		}
 		items = append(items, x)
 	}
 	for _, x := range u.Gone {
-		items = append(items, item{x.Problem, endedReason, "ended (was " + x.Worst.String() + ")", concerns(x)})
+		items = append(items, item{x.Problem, x.Key, endedReason, "ended (was " + x.Worst.String() + ")", concerns(x.Incident)})
 	}
 	var out []*corev1.Event
 	switch u.Access {
 	case AccessLost:
-		out = append(out, event("ControlPlaneUnchecked", corev1.EventTypeWarning, "ktriage cannot list any object, so it cannot check the cluster", now))
+		out = append(out, event(u.AccessKey, "ControlPlaneUnchecked", corev1.EventTypeWarning, "ktriage cannot list any object, so it cannot check the cluster", now))
 	case AccessRestored:
-		out = append(out, event("ControlPlaneChecked", corev1.EventTypeNormal, "ktriage can check the cluster again", now))
+		out = append(out, event(u.AccessKey, "ControlPlaneChecked", corev1.EventTypeNormal, "ktriage can check the cluster again", now))
 	}
 	room := MaxEvents - len(out)
 	for _, n := range items[:min(len(items), room)] {
-		message, tail := fmt.Sprintf("%s: %s", n.state, n.Statement()), ""
+		f, tail := faultOf(r, n.Problem), ""
+		message := n.state + ": " + f.summary()
+		if n.reason == endedReason {
+			message = n.state + ": " + f.headline()
+		}
 		if k := len(n.Symptoms); k > 0 {
 			tail += fmt.Sprintf(" (explains %s)", checks.Count(k, "other finding"))
 		}
@@ -72,22 +80,22 @@ func Events(u Update, now time.Time) []*corev1.Event {
 		if rest := len(items) - room; rest > 0 && len(out) == MaxEvents-1 {
 			tail += fmt.Sprintf("; %s more that have changed have no Event", checks.Count(rest, "problem"))
 		}
-		tail += "; rule: ktriage explain " + cut(term.Clean(string(n.Check)), 80)
+		tail += "; full report: ktriage doctor; rule: ktriage explain " + cut(term.Clean(string(n.Check)), 80)
 		message = cut(term.Clean(message), maxMessage-len(tail)) + tail
 		kind := corev1.EventTypeWarning
 		if n.reason == endedReason {
 			kind = corev1.EventTypeNormal
 		}
-		out = append(out, event(n.reason, kind, message, now))
+		out = append(out, event(n.key, n.reason, kind, message, now))
 	}
 	return out
 }
 
-func event(reason, kind, message string, now time.Time) *corev1.Event {
+func event(key, reason, kind, message string, now time.Time) *corev1.Event {
 	t := metav1.NewTime(now)
 	return &corev1.Event{
 		TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
-		ObjectMeta:     metav1.ObjectMeta{GenerateName: "ktriage-", Namespace: Namespace},
+		ObjectMeta:     metav1.ObjectMeta{Name: "ktriage-" + key, Namespace: Namespace},
 		InvolvedObject: corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Namespace: Namespace, Name: Namespace},
 		Reason:         reason, Message: message, Type: kind, FirstTimestamp: t, LastTimestamp: t, Count: 1,
 		Source: corev1.EventSource{Component: "ktriage"},

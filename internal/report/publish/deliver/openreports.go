@@ -1,9 +1,11 @@
 package deliver
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -97,10 +99,11 @@ func ForReports(api ReportAPI, r *report.Report) PolicyReport {
 		if len(out.Results) == maxResults {
 			continue
 		}
+		about := faultOfFinding(r, f)
 		x := policyResult{
-			Source: manager, Policy: term.Clean(string(f.Check)), Rule: term.Clean(string(f.Check)), Category: term.Clean(string(f.Component)), Message: cut(term.Clean(f.Statement()), maxResult),
+			Source: manager, Policy: term.Clean(string(f.Check)), Rule: term.Clean(string(f.Check)), Category: term.Clean(string(f.Component)), Message: cut(term.Clean(resultMessage(f.Status, about, f.Gap)), maxResult),
 			Result: k.result, Severity: k.severity, Scored: true, Timestamp: policyTime{Seconds: r.StartedAt.Unix()},
-			Properties: map[string]string{"target": cut(term.Clean(f.Target.String()), maxResult), "status": f.Status.String()},
+			Properties: map[string]string{"target": cut(term.Clean(about.target.String()), maxResult), "status": f.Status.String()},
 		}
 		if f.Explained {
 			x.Properties["explained"] = "true"
@@ -108,4 +111,19 @@ func ForReports(api ReportAPI, r *report.Report) PolicyReport {
 		out.Results = append(out.Results, x)
 	}
 	return out
+}
+
+// resultMessage says what a check has found. Only a finding that is unknown or out of scope has a gap.
+func resultMessage(status checks.Status, f fault, gap *collectors.Gap) string {
+	switch {
+	case status == checks.OK:
+		return f.where + ": " + cmp.Or(f.title, "passes the check")
+	case gap != nil:
+		return f.where + ": not checked: " + whyUnread(gap)
+	case status == checks.Info:
+		return f.where + ": has advice; full report: ktriage doctor -v"
+	case !status.Bad():
+		return f.where + ": " + status.String()
+	}
+	return f.summary() + "; full report: ktriage doctor"
 }

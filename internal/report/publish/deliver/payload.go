@@ -17,6 +17,8 @@ const PayloadVersion = "1"
 type Payload struct {
 	SchemaVersion string `json:"schemaVersion"`
 	Kind          string `json:"kind"` // "ktriage.report"
+	// Key is the Idempotency-Key. It is the same for each delivery of the same changes.
+	Key string `json:"key"`
 	// Text is the message that Slack-compatible receivers post. Parse is "none",
 	// which keeps Slack from linking the host names in it.
 	Text      string           `json:"text"`
@@ -56,13 +58,15 @@ type PayloadProblem struct {
 	// ID names the problem for ktriage accept. Incident is the same in all announcements of one incident, even if the ID changes.
 	ID       string `json:"id,omitempty"`
 	Incident string `json:"incident,omitempty"`
+	// Key is the same for each delivery of this change, whatever else is sent with it. A problem that has not changed has none.
+	Key string `json:"key,omitempty"`
 	// About names the workloads of the incident, if the headline covers others too.
 	About string `json:"about,omitempty"`
 	// New is "new" or "worse" of what the run before did not tell, or told as less
 	// bad, else empty.
 	New      report.ChangeKind `json:"new,omitempty"`
 	Symptoms int               `json:"symptoms"` // verdicts that it explains
-	// Next is the first command that the report names for it.
+	// Next is the command that shows its evidence and its steps.
 	Next string `json:"next,omitempty"`
 	// FixCommand applies its repair, if ktriage has one.
 	FixCommand string          `json:"fixCommand,omitempty"`
@@ -76,8 +80,8 @@ const maxListed = 100
 func ForWebhook(r, before *report.Report, u Update) Payload {
 	p := Payload{
 		SchemaVersion: PayloadVersion, Kind: "ktriage.report", Parse: "none", Tool: r.Tool, Cluster: r.Cluster.Name, StartedAt: r.StartedAt, Status: r.Status, Totals: r.Totals,
-		Problems: []PayloadProblem{}, Gone: listedIncidents(u.Gone), Unseen: listedIncidents(u.Unseen), Episodes: []PayloadProblem{}, Compared: before != nil,
-		Access: u.Access, Server: r.Cluster.Server,
+		Problems: []PayloadProblem{}, Gone: listedIncidents(r, u.Gone), Unseen: listedIncidents(r, u.Unseen), Episodes: []PayloadProblem{}, Compared: before != nil,
+		Access: u.Access, Server: serverAddress(r.Cluster.Server), Key: u.key(r),
 	}
 	problems := slices.Clone(r.Problems)
 	for _, n := range u.News {
@@ -86,11 +90,11 @@ func ForWebhook(r, before *report.Report, u Update) Payload {
 		}
 	}
 	for _, x := range problems[:min(len(problems), maxListed)] {
-		p.Problems = append(p.Problems, listedPresent(x, r.Tracking.Incidents, u.News))
+		p.Problems = append(p.Problems, listedPresent(r, x, u.News))
 	}
 	for _, e := range u.Episodes[:min(len(u.Episodes), maxListed)] {
-		o := listed(e.Problem)
-		o.Periods, o.Incident = e.New, e.ID
+		o := listed(r, e.Problem)
+		o.Periods, o.Incident, o.Key = e.New, e.ID, e.Key
 		p.Episodes = append(p.Episodes, o)
 	}
 	p.Left = len(problems) - len(p.Problems) + len(u.Episodes) - len(p.Episodes)
@@ -98,30 +102,28 @@ func ForWebhook(r, before *report.Report, u Update) Payload {
 	return p
 }
 
-func listed(x report.Problem) PayloadProblem {
-	return PayloadProblem{Check: x.Check, Target: x.Target, Status: x.Status, Headline: x.Headline(), Summary: x.Summary, Symptoms: len(x.Symptoms), ID: x.ID}
+func listed(r *report.Report, x report.Problem) PayloadProblem {
+	f := faultOf(r, x)
+	return PayloadProblem{Check: f.check, Target: f.target, Status: x.Status, Headline: f.headline(), Summary: f.summary(), Symptoms: len(x.Symptoms), ID: x.ID}
 }
 
-func listedPresent(x report.Problem, incidents []report.Incident, news []News) PayloadProblem {
-	o := listed(x)
-	o.FixCommand = x.FixCommand
+func listedPresent(r *report.Report, x report.Problem, news []News) PayloadProblem {
+	o := listed(r, x)
+	o.FixCommand, o.Next = x.FixCommand, r.WithFlags("ktriage doctor")
 	isOwn := func(y report.Incident) bool { return y.State == report.IncidentOpen && y.Problem.Is(x) }
 	if i := slices.IndexFunc(news, func(n News) bool { return n.Is(x) }); i >= 0 {
-		o.New, o.Incident, o.About = news[i].Kind, news[i].Incident.ID, scope(news[i].Incident)
-	} else if i := slices.IndexFunc(incidents, isOwn); i >= 0 {
-		o.Incident = incidents[i].ID
-	}
-	if steps := x.Steps(); len(steps) > 0 {
-		o.Next = steps[0].Command
+		o.New, o.Incident, o.About, o.Key = news[i].Kind, news[i].Incident.ID, scope(news[i].Incident), news[i].Key
+	} else if i := slices.IndexFunc(r.Tracking.Incidents, isOwn); i >= 0 {
+		o.Incident = r.Tracking.Incidents[i].ID
 	}
 	return o
 }
 
-func listedIncidents(all []report.Incident) []PayloadProblem {
+func listedIncidents(r *report.Report, all []Closed) []PayloadProblem {
 	out := []PayloadProblem{}
 	for _, x := range all {
-		o := listed(x.Problem)
-		o.Status, o.Incident, o.About, o.Symptoms = x.Worst, x.ID, scope(x), len(x.Problem.Effects)
+		o := listed(r, x.Problem)
+		o.Status, o.Incident, o.About, o.Symptoms, o.Key = x.Worst, x.ID, scope(x.Incident), len(x.Problem.Effects), x.Key
 		out = append(out, o)
 	}
 	return out

@@ -3,9 +3,11 @@
 //
 // Every file is written whole beside its place and then takes it, so that a run
 // which is killed leaves no half file. Of a run, the JSON comes last: a run is
-// there when that is. Nobody locks anything, as not all file systems can: runs at
+// there when that is. The reports need no lock, as not all file systems have one: runs at
 // the same time take different names, and who writes the page over time looks
 // whether another run has come, until none has.
+//
+// A run that is aside ([report.Report.IsAside]) is kept, but is neither the latest nor on that page.
 package runs
 
 import (
@@ -23,6 +25,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/atomicfile"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
@@ -48,6 +51,8 @@ const (
 	// maxRounds bounds how often the page over time is written anew because another
 	// run has come meanwhile.
 	maxRounds = 10
+	// ahead is how far a run can be dated after the present without a wrong clock.
+	ahead = time.Minute
 )
 
 // A Folder keeps runs. Close it when done.
@@ -104,6 +109,16 @@ func (f *Folder) list() ([]string, error) {
 	return out, nil
 }
 
+// history names the runs in the order in which they were made. Those after the horizon had a wrong clock, and so come first.
+func (f *Folder) history(horizon time.Time) ([]string, error) {
+	names, err := f.list()
+	i := slices.IndexFunc(names, func(name string) bool { return name > horizon.UTC().Format(stamp) })
+	if i < 0 {
+		return names, err
+	}
+	return slices.Concat(names[i:], names[:i]), err
+}
+
 func order(a, b string) int {
 	ta, na, _ := strings.Cut(a, "-")
 	tb, nb, _ := strings.Cut(b, "-")
@@ -117,7 +132,11 @@ func order(a, b string) int {
 }
 
 func (f *Folder) read(name string) (*report.Report, error) {
-	file, err := f.root.Open(path.Join(sub, name+".json"))
+	return f.readFile(path.Join(sub, name+".json"))
+}
+
+func (f *Folder) readFile(name string) (*report.Report, error) {
+	file, err := f.root.Open(name)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +144,7 @@ func (f *Folder) read(name string) (*report.Report, error) {
 	return report.Read(file)
 }
 
-// Backward reads the reports, the latest first. An error is of a report that cannot
+// Backward reads the reports that are not aside, the latest first. An error is of a report that cannot
 // be read or, if it is the only one, of the directory.
 func (f *Folder) Backward() iter.Seq2[*report.Report, error] {
 	return func(yield func(*report.Report, error) bool) {
@@ -138,30 +157,45 @@ func (f *Folder) Backward() iter.Seq2[*report.Report, error] {
 			if err != nil {
 				err = fmt.Errorf("%s.json: %w", filepath.Join(f.path, sub, name), err)
 			}
-			if !yield(rep, err) {
+			if (err != nil || !rep.IsAside()) && !yield(rep, err) {
 				return
 			}
 		}
 	}
 }
 
-// Latest is the latest report that can be read, or nil if there is none. Skipped
-// are the runs after it that cannot be read.
+// Latest is the latest report that can be read, perhaps from its copy in latest.json, or nil if there is none.
+// Skipped are the last runs that cannot be read.
 func (f *Folder) Latest() (rep *report.Report, skipped []error, err error) {
 	if _, err := f.list(); err != nil {
 		return nil, nil, err
 	}
-	for rep, err := range f.Backward() {
+	for r, err := range f.Backward() {
 		if err == nil {
-			return rep, skipped, nil
+			rep = r
+			break
 		}
 		skipped = append(skipped, err)
 	}
-	return nil, skipped, nil
+	if rep == nil || len(skipped) > 0 {
+		if copied, err := f.readFile("latest.json"); err == nil && (rep == nil || copied.StartedAt.After(rep.StartedAt)) {
+			rep = copied
+		}
+	}
+	return rep, skipped, nil
 }
 
 // Add keeps a report, and at most so many in all. It returns where the JSON is.
+// If that fails, latest.prom has the report's status all the same, or none.
 func (f *Folder) Add(r *report.Report, keep int, now time.Time) (string, error) {
+	file, err := f.add(r, keep, now)
+	if err != nil && !r.IsAside() {
+		f.overwriteMetrics(r)
+	}
+	return file, err
+}
+
+func (f *Folder) add(r *report.Report, keep int, now time.Time) (string, error) {
 	name, release, err := f.reserve(r.StartedAt)
 	if err != nil {
 		return "", err
@@ -184,10 +218,14 @@ func (f *Folder) Add(r *report.Report, keep int, now time.Time) (string, error) 
 			return "", err
 		}
 	}
-	if err := f.retain(keep, now); err != nil {
+	file, horizon := filepath.Join(f.path, sub, name+".json"), chrono.Later(now, r.StartedAt).Add(ahead)
+	if r.IsAside() { // it must not push out the latest
+		return file, f.retain(keep+1, now, horizon)
+	}
+	if err := f.retain(keep, now, horizon); err != nil {
 		return "", err
 	}
-	return filepath.Join(f.path, sub, name+".json"), f.refresh()
+	return file, f.refresh(horizon)
 }
 
 // reserve finds a name that no other run has or takes.
@@ -223,7 +261,7 @@ func (f *Folder) past() ([]html.Past, error) {
 	}
 	var out []html.Past
 	for _, name := range names[max(0, len(names)-drawn):] {
-		if r, err := f.read(name); err == nil { // the page over time tells which cannot be read
+		if r, err := f.read(name); err == nil && !r.IsAside() { // the page over time tells which cannot be read
 			out = append(out, html.Past{At: r.StartedAt, Vitals: r.Vitals})
 		}
 	}
@@ -260,8 +298,8 @@ func (f *Folder) write(name string, body func(io.Writer) error) error {
 
 // retain takes away the oldest runs beyond keep, and what killed runs have left.
 // It touches no file that a run did not make.
-func (f *Folder) retain(keep int, now time.Time) error {
-	names, err := f.list()
+func (f *Folder) retain(keep int, now, horizon time.Time) error {
+	names, err := f.history(horizon)
 	if err != nil {
 		return err
 	}
@@ -309,8 +347,8 @@ func (f *Folder) orphan(dir, name string) bool {
 
 // refresh writes what stands for all runs: the names that stay, and the page over
 // time.
-func (f *Folder) refresh() error {
-	names, err := f.list()
+func (f *Folder) refresh(horizon time.Time) error {
+	names, err := f.history(horizon)
 	for range maxRounds {
 		if err != nil {
 			return err
@@ -319,7 +357,7 @@ func (f *Folder) refresh() error {
 			return err
 		}
 		var again []string
-		if again, err = f.list(); err == nil && slices.Equal(names, again) {
+		if again, err = f.history(horizon); err == nil && slices.Equal(names, again) {
 			return nil
 		}
 		names = again
@@ -344,8 +382,13 @@ func (f *Folder) stand(names []string) error {
 			continue // another run has taken it away
 		case err != nil:
 			run.Lost = err.Error()
+		case r.IsAside():
+			continue
 		default:
 			run.Cluster, run.Status, run.Totals, run.Vitals = r.Cluster, r.Status, r.Totals, r.Vitals
+			if before != nil && before.Stamp().Cluster.IsOther(r.Stamp().Cluster) {
+				open = nil
+			}
 			if before != nil {
 				run.Changes = diff.Compare(before, r)
 			}

@@ -192,9 +192,12 @@ func TestARunThatCannotBeReadIsTold(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "runs", "20260102T040000.000Z.json"), []byte(`{"schemaVersion":"9","findings":[]}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	r, skipped, err := f.Latest()
-	if err != nil || !r.StartedAt.Equal(began) || len(skipped) != 1 {
-		t.Errorf("%v %v %v", r, skipped, err)
+	for _, want := range []time.Time{run(1).StartedAt, began} { // with its copy in latest.json, and without
+		r, skipped, err := f.Latest()
+		if err != nil || !r.StartedAt.Equal(want) || len(skipped) != 1 {
+			t.Errorf("got the run of %s, want %s: %v %v", r.StartedAt, want, skipped, err)
+		}
+		_ = os.Remove(filepath.Join(dir, "latest.json"))
 	}
 	add(t, f, run(2), 10)
 	if page := content(t, dir, "index.html"); !strings.Contains(page, "cannot be read: read report: its schemaVersion is &#34;9&#34;") {

@@ -5,8 +5,6 @@ package live
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,8 +30,8 @@ type Webhook struct {
 const (
 	// tries is how often a payload is sent at most.
 	tries = 3
-	// each is how long one try may take.
-	each = 10 * time.Second
+	// each is how long one try may take. A receiver that is slower may have posted the message all the same.
+	each = 20 * time.Second
 	// longest bounds what a server may ask to wait for.
 	longest = 30 * time.Second
 )
@@ -43,14 +41,13 @@ const (
 func (h Webhook) Place() string { return h.URL.Host }
 
 // Send sends a document as JSON. A try that fails on the way, or that the server
-// answers with 429 or 5xx, is repeated, at most twice; each has the same
+// answers with 429 or 5xx, is repeated, at most twice; each has the key as its
 // Idempotency-Key.
-func (h Webhook) Send(ctx context.Context, doc any) error {
+func (h Webhook) Send(ctx context.Context, key string, doc any) error {
 	body, err := json.Marshal(doc)
 	if err != nil {
 		return err
 	}
-	sum := sha256.Sum256(body)
 	client := &http.Client{
 		Transport: h.transport,
 		Timeout:   each,
@@ -61,7 +58,7 @@ func (h Webhook) Send(ctx context.Context, doc any) error {
 	var last error
 	_, err = backoff.Retry(ctx, func() (struct{}, error) {
 		made++
-		last = h.try(ctx, client, body, hex.EncodeToString(sum[:16]))
+		last = h.try(ctx, client, body, key)
 		return struct{}{}, last
 	}, backoff.WithMaxTries(tries), backoff.WithMaxElapsedTime(0),
 		backoff.WithBackOff(&backoff.ExponentialBackOff{InitialInterval: time.Second, Multiplier: 3, MaxInterval: longest}))

@@ -77,9 +77,9 @@ func TestWebhook(t *testing.T) {
 					n++
 					return w.Result(), nil
 				})
-				err := h.Send(t.Context(), map[string]int{"a": 1})
+				err := h.Send(t.Context(), "key", map[string]int{"a": 1})
 				noSecret(t, err)
-				if n != tc.tries || len(keys) != 1 || (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
+				if n != tc.tries || len(keys) != 1 || !keys["key"] || (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
 					t.Errorf("%d tries, %d keys: %v", n, len(keys), err)
 				}
 				if !slices.Equal(waited, tc.waits) {
@@ -96,7 +96,7 @@ func TestAWebhookThatIsNotThere(t *testing.T) {
 		h.transport = server(func(r *http.Request) (*http.Response, error) { return nil, errors.New("no way to " + r.URL.String()) })
 		for limit, made := range map[time.Duration]string{time.Hour: "3", 2 * time.Second: "2", 0: "1"} {
 			ctx, cancel := context.WithTimeout(t.Context(), limit)
-			err := h.Send(ctx, 1)
+			err := h.Send(ctx, "key", 1)
 			cancel()
 			if want := "webhook at hook.invalid: no way to ***, " + made + " of 3 tries made"; err == nil || err.Error() != want {
 				t.Errorf("within %s: got %v, want %s", limit, err, want)
