@@ -162,6 +162,13 @@ func TestAProblemWithAPlanLeadsToFix(t *testing.T) {
 	}
 }
 
+func TestPendingPodsAreNamedWithTheirObstacle(t *testing.T) {
+	const want = "workload dev/cart and workload dev/trainer: pods unschedulable because of insufficient resources"
+	if got := sent(rt.RunAt("0s", pending("cart", "trainer")), nil).Problems[0].Headline; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestPathsAndAddressesAreNoNames(t *testing.T) {
 	for _, tc := range []struct {
 		target  string

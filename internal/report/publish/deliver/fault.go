@@ -12,6 +12,8 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/pods"
+	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
@@ -27,6 +29,7 @@ type fault struct {
 	target    collectors.Target
 	where     string
 	condition condition.Kind
+	obstacle  string // that keeps pods off the nodes
 	measured  string
 	functions []string // such as "scheduling fails"
 	impact    string
@@ -64,6 +67,10 @@ func faultOfFinding(r *report.Report, f report.Finding) fault {
 func faultOf(r *report.Report, p report.Problem) fault {
 	f := newFault(r, p.Check, p.Target, p.Subject, p.Measurements)
 	f.condition = cmp.Or(p.Condition, p.Identity.Cause.Condition())
+	f.obstacle = obstacleOf(p.Identity)
+	if parts := p.AllParts(); p.Subject.Name == "" && len(parts) > 0 && parts[0].Owner.Kind == identity.KindWorkload {
+		f.where = ownerNames(parts) // one finding stands for all Pending pods
+	}
 	if p.State == condition.PhaseEnded {
 		return f
 	}
@@ -76,6 +83,22 @@ func faultOf(r *report.Report, p report.Problem) fault {
 	p.Affected.Namespace = objectName(p.Affected.Namespace)
 	f.impact = p.Suffering()
 	return f
+}
+
+// obstacles word the scheduler's kinds of reasons.
+var obstacles = map[pods.Kind]string{
+	pods.Resources: "insufficient resources", pods.Taint: "a taint", pods.NodeDown: "nodes that are not ready", pods.Cordoned: "cordoned nodes",
+	pods.Placement: "a selector, an affinity or a spread constraint", pods.Binding: "a refused binding", pods.Volume: "a volume",
+	pods.Port: "a host port", pods.Claim: "a resource claim", pods.NoNodes: "a lack of nodes", pods.Uninitiated: "uninitialized nodes",
+}
+
+// obstacleOf says why pods are unschedulable, or returns "".
+func obstacleOf(id report.Identity) string {
+	details := strings.Split(string(id.Cause), "/")[1:]
+	if id.Cause.Condition() != condition.PodsUnschedulable || len(details) == 0 {
+		return ""
+	}
+	return obstacles[pods.Kind(details[0])]
 }
 
 // amount prints the number, because an amount's own text can be any.
@@ -105,7 +128,7 @@ func (f fault) headline() string {
 	for i, word := range words {
 		words[i] = cmp.Or(spellings[word], word)
 	}
-	return f.where + ": " + strings.Join(words, " ")
+	return f.where + ": " + strings.Join(words, " ") + phrase.Prefixed(" because of ", f.obstacle)
 }
 
 // spellings are those of the words in conditions that are not in lower case.

@@ -83,11 +83,15 @@ func scope(x report.Incident) string {
 	if len(x.Parts) >= len(x.Problem.Parts) {
 		return ""
 	}
-	var parts []report.Identity
-	for _, part := range x.Parts {
-		parts = append(parts, report.Identity{Owner: refNames(part.Owner)})
+	return ownerNames(x.Parts)
+}
+
+func ownerNames(parts []report.Identity) string {
+	var named []report.Identity
+	for _, part := range parts {
+		named = append(named, report.Identity{Owner: refNames(part.Owner)})
 	}
-	return report.Owners(parts)
+	return report.Owners(named)
 }
 
 // serverAddress returns the kubeconfig's address of the API server without its user and query.
