@@ -11,7 +11,7 @@ import (
 // pausingPlan returns a plan whose first step is a pause, and a runner that refuses the second while refusal is set.
 func (w *world) pausingPlan(refusal *error) (*Record, *Runner) {
 	record, runner := w.plan(), w.runner()
-	record.Steps[0].Fix = decoded("object", "value/a", "--set", "v=new", "--set", `metadata.labels[ktriage.dev/paused]="1"`)
+	record.Steps[0].Fix = decoded("object", "value/a", "--set", "v=new", "--set", "metadata.labels[ktriage.dev/paused]=new")
 	runner.Engine = func(ctx context.Context, call Call) (Result, error) {
 		if e, isObject := call.Action.(*edit.Object); isObject && e.Name == "b" && *refusal != nil {
 			return Refused, *refusal

@@ -43,7 +43,7 @@ func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error)
 	r.unseen = map[int]bool{}
 	for i, step := range record.Steps {
 		if step.State == Done && ownerchain.IsPause(step.Fix.Action) {
-			if again := r.dryRun(ctx, i, step, []command.Fix{step.Next()}); !again.IsUnneeded {
+			if again := r.dryRun(ctx, i, step, singleChanges(step.Next())); !again.IsUnneeded {
 				return nil, &StepError{Step: i, Result: Refused, Err: cmp.Or(again.Obstacle, errPauseEnded)}
 			}
 		}
@@ -66,6 +66,18 @@ func (r *Runner) Preview(ctx context.Context, record *Record) ([]Preview, error)
 		return nil, ErrNothingToChange
 	}
 	return previews, errors.Join(err, context.Cause(ctx))
+}
+
+// singleChanges splits the edit of an object. The engine refuses an edit of several changes as soon as one is in force,
+// which says nothing about the others.
+func singleChanges(fix command.Fix) (fixes []command.Fix) {
+	object := *fix.Action.(*edit.Object)
+	for _, change := range object.Changes {
+		single := object
+		single.Changes, fix.Action = []edit.Change{change}, &single
+		fixes = append(fixes, fix)
+	}
+	return fixes
 }
 
 // PreviewUndo is Preview for [Runner.Undo].
