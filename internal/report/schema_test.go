@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/ownership"
+	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -36,6 +37,19 @@ func published(t *testing.T) string {
 	return file
 }
 
+// renamed has the schema's names of the types that have a namesake in another package.
+var renamed = map[reflect.Type]string{
+	reflect.TypeFor[collectors.Hop]():   "GapHop",
+	reflect.TypeFor[function.Status]():  "FunctionStatus",
+	reflect.TypeFor[healthy.Change]():   "SettingChange",
+	reflect.TypeFor[condition.Change](): "SettingDifference",
+	reflect.TypeFor[report.Identity]():  "ProblemIdentity",
+	reflect.TypeFor[report.Incident]():  "TrackedIncident",
+	reflect.TypeFor[report.Reading]():   "FindingReading",
+	reflect.TypeFor[ownership.Tool]():   "OwnerTool",
+	reflect.TypeFor[workload.State]():   "WorkloadState",
+}
+
 // schema makes the JSON Schema of the report of its types and their comments.
 // One that is closed allows no field that it does not name: readers must not be
 // told so, as fields may be added, but what ktriage itself writes has no other.
@@ -48,31 +62,21 @@ func schema(t *testing.T, closed bool) []byte {
 		}
 		return s
 	}
+	named := map[string]reflect.Type{}
 	r := jsonschema.Reflector{
 		AllowAdditionalProperties: !closed, ExpandedStruct: true,
 		Namer: func(of reflect.Type) string {
-			if of == reflect.TypeFor[collectors.Hop]() {
-				return "GapHop" // Hop is a step of a chain
+			name := renamed[of]
+			if name == "" {
+				name = of.Name()
 			}
-			if of == reflect.TypeFor[function.Status]() {
-				return "FunctionStatus" // Status is that of a finding
+			if of.Kind() == reflect.Struct && name != "" {
+				if other := named[name]; other != nil && other != of {
+					t.Errorf("%s and %s would share one definition: rename one in the schema", of, other)
+				}
+				named[name] = of
 			}
-			if of == reflect.TypeFor[healthy.Change]() {
-				return "SettingChange" // Change is that of a finding
-			}
-			if of == reflect.TypeFor[condition.Change]() {
-				return "SettingDifference"
-			}
-			if of == reflect.TypeFor[report.Identity]() {
-				return "ProblemIdentity" // Identity is that of a cluster
-			}
-			if of == reflect.TypeFor[report.Incident]() {
-				return "TrackedIncident" // Incident is that of a healthy record
-			}
-			if of == reflect.TypeFor[ownership.Tool]() {
-				return "OwnerTool" // Tool is ktriage itself
-			}
-			return ""
+			return name
 		},
 		Mapper: func(of reflect.Type) *jsonschema.Schema {
 			switch of {
