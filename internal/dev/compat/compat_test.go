@@ -33,6 +33,7 @@ var releases = []release{
 	{commit: "3e43b2d5", run: "20270101T033106.355Z", server: "https://10.88.0.11:6443", oneNode: true}, // webhook-open
 	{commit: "d2ceb72e", run: "20270102T210449.217Z"},
 	{commit: "ad59c553", run: "20270105T062149.509Z"},
+	{commit: "0af444ad", run: "20270109T030100.400Z"},
 }
 
 // newest is the only release with fixtures of its interface, which includes that of the earlier ones.

@@ -1,4 +1,4 @@
-// This is collectors/example_test.go of release ad59c553. Do not adapt it to a changed API.
+// This is collectors/example_test.go of release 0af444ad. Do not adapt it to a changed API.
 
 package compat
 

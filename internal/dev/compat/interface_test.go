@@ -95,9 +95,11 @@ func TestCheckIDsAndThresholds(t *testing.T) {
 	}
 }
 
-// corrected has the rule of ad59c553's schema that rejected its own scheduled reports, and its replacement.
+// corrected has the rules of 0af444ad's schema that rejected its own reports, and their replacements.
 var corrected = map[string]string{
-	"/$defs/Tracking/properties/incidents/items/$ref = #/$defs/Incident": "/$defs/Tracking/properties/incidents/items/$ref = #/$defs/TrackedIncident",
+	"/$defs/Scope/properties/workload/$ref = #/$defs/State":         "/$defs/Scope/properties/workload/$ref = #/$defs/WorkloadState",
+	"/$defs/Basis/properties/causes/items/$ref = #/$defs/Reading":   "/$defs/Basis/properties/causes/items/$ref = #/$defs/FindingReading",
+	"/$defs/Basis/properties/symptoms/items/$ref = #/$defs/Reading": "/$defs/Basis/properties/symptoms/items/$ref = #/$defs/FindingReading",
 }
 
 func TestReportFields(t *testing.T) {

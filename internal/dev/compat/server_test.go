@@ -31,7 +31,7 @@ func (r release) serveObjects(t *testing.T) *objectStore {
 	return s
 }
 
-// kubeconfig gives the store the address that is in the files of ad59c553. As a proxy, it gets every request.
+// kubeconfig gives the store the address that is in the files of ad59c553 and 0af444ad. As a proxy, it gets every request.
 func (s *objectStore) kubeconfig(t *testing.T) string {
 	return kubeconfig(t, map[string]any{"server": "http://api.compat.test", "proxy-url": s.url})
 }

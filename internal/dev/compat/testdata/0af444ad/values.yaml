@@ -24,6 +24,10 @@ serve:
   interval: 5m
   # The Service's port.
   port: 80
+  # A NetworkPolicy lets only the pods of the release's namespace read the report. List
+  # other readers here, as NetworkPolicy peers. For example, for Prometheus:
+  #   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+  allowFrom: []
   # With etcd.enabled the pod uses its node's network, so it listens on 127.0.0.1 only:
   # a port-forward works, and connections to the Service do not. With true, anyone who
   # can reach port 9890 of that node can read the report, without credentials.
