@@ -158,7 +158,8 @@ func (l *line) isHarmlessAt(i int, at label) bool {
 	case isNameLike(text) && hasVerdict(after) && (at != credentialLabel || l.followsKindOfSecret(i)):
 		return true
 	case at == credentialLabel:
-		return l.isNamespacedName(i) && l.followsKindOfSecret(i)
+		isBootstrapTokenID := len(text) == len("abcdef") && isNameLike(text) && l.textOf(i-2) == "token" && l.textOf(i-1) == "ID"
+		return isBootstrapTokenID || (l.isNamespacedName(i) && l.followsKindOfSecret(i))
 	case isHostName(text), isGeneratedName(text), identifier().MatchString(text), l.isNamespacedName(i), l.isInAddress(i), l.isInHeader(i), l.isID(i):
 		return true
 	case strings.HasSuffix(l.text[:p.from], "[ERROR "), strings.HasSuffix(l.text[:p.from], "[WARNING "): // a check of kubeadm
@@ -269,6 +270,8 @@ func (l *line) isID(i int) bool {
 		return isUUID(p.text) || n == staticPodUID
 	case n == containerID:
 		return mentions("container sandbox crio cri-o crictl runc docker cgroup cni shim portforward forwarding")
+	case isUUID(p.text) && strings.Contains(lineBefore(l.text, p.from, len(uuidLayout)), "UID "):
+		return true
 	case mentions("passw token secret credential auth key"):
 		return false
 	case isUUID(p.text):

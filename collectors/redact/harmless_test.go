@@ -1,8 +1,13 @@
 package redact
 
 import (
+	"encoding/json"
+	"os"
+	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/secrettest"
 )
 
 func TestTextThatIsNotKnownToBeHarmlessIsMasked(t *testing.T) {
@@ -79,6 +84,37 @@ func TestAURLKeepsOnlyTheKnownWordsOfItsPath(t *testing.T) {
 	} {
 		if got := URL(in); got != want {
 			t.Errorf("URL(%q) = %q, want %q", in, got, want)
+		}
+	}
+}
+
+// A model that had not seen the redactor wrote these messages.
+func TestMessagesOfOtherPrograms(t *testing.T) {
+	var set struct {
+		Secrets, Errors []struct {
+			Name, Message, Secret string
+			Keep                  []string
+		}
+	}
+	b, err := os.ReadFile("testdata/blind.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(b, &set); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range set.Secrets {
+		for _, text := range []string{c.Message, "err=" + strconv.Quote(c.Message)} {
+			if got := Quote(text); strings.Contains(got, c.Secret) || secrettest.Leak(got, secrettest.Planted{Secret: c.Secret}) != "" {
+				t.Errorf("%s leaks: %s", c.Name, got)
+			}
+		}
+	}
+	for _, c := range set.Errors {
+		for _, part := range c.Keep {
+			if got := Quote(c.Message); !strings.Contains(got, part) {
+				t.Errorf("%s loses %q: %s", c.Name, part, got)
+			}
 		}
 	}
 }

@@ -33,7 +33,7 @@ var labels = func() map[string]label {
 			assigned binary deleted deleting for+peer valid+for elected find+key secret+key config+key get+secret sync+secret in+secret secrets
 			existing+secret pull+secret syncing sync manifest+for`,
 		termLabel: `action agent apiversion cipher condition effect field gate gvk gvr header kind level method mode op operation option parameter permission
-			phase reason resourcename scheme stage state status step suite type unsupported+value variable verb version
+			phase sec reason resourcename scheme stage state status step suite type unsupported+value variable verb version
 			admission+plugin plugins+plugin unknown+plugin flag defined not+installed perform constraint limit+of unknown+unit in+duration`,
 		idLabel: `checksum commit containerid digest etag fingerprint guid handle hash id jti kid machineid md5 requestid rv serial sha sha1 sha256 sha512
 			thumbprint traceid uid uuid wwid wwn serial+number public+key starting+with`,

@@ -50,6 +50,9 @@ func named(s string, from, to int, least binding) span {
 		return span{}
 	}
 	start, end, quoted := valueAt(s, at, how == assigned && quoteLength(s, to) > 0 && !strings.HasSuffix(s[:at], "value="))
+	if inBraces := bracedEnd(s, at); inBraces > 0 && how == assigned && (c == password || c == token) {
+		start, end, quoted = at+1, inBraces, true
+	}
 	if !quoted && byteAt(s, from-1) == 0 && name[0] == '-' { // an argument, which may hold spaces
 		end = skip(s, start, func(c byte) bool { return c != 0 && c != '\n' })
 	}

@@ -65,6 +65,8 @@ no client with ID '«x7Q~<mixed>»'
 unlock '«Bl4ckB1rd7x9*»'
 «node-token-<mixed>»
 auth_pass «vrrp4lab»
+Uid=ops;Pwd={«open;Server=1}}2»};Encrypt=yes
+Uid=ops;Pwd={password};Encrypt=yes
 token=«Change4me»: "«Change4me»" is too short`)
 }
 

@@ -39,6 +39,26 @@ func valueAt(s string, i int, afterKey bool) (from, to int, quoted bool) {
 	return from, len(s), true
 }
 
+// bracedEnd returns the end of a value that is quoted with braces, as in ODBC's Pwd={a;b}, or 0.
+// A template such as {password} or {{ .Values }} and a JSON object are no such value.
+func bracedEnd(s string, i int) int {
+	if byteAt(s, i-1) != '=' || byteAt(s, i) != '{' {
+		return 0
+	}
+	for end := i + 1; end < len(s) && s[end] >= ' ' && s[end] != '"' && s[end] != '\\'; end++ {
+		switch {
+		case s[end] != '}':
+		case byteAt(s, end+1) == '}' && s[i+1] != '{': // an escaped brace
+			end++
+		case end == i+1, s[i+1] == '{', all(s[i+1:end], isName) && classify(s[i+1:end]) != harmless:
+			return 0
+		default:
+			return end
+		}
+	}
+	return 0
+}
+
 // mountOptions may follow a password after a comma, and have no value.
 var mountOptions = strings.Fields(`_netdev async bind defaults guest hard mfsymlinks noatime nobrl nodev noexec nofail nolock noperm
 	noserverino nosharesock nosuid relatime remount ro rw seal soft sync`)
