@@ -93,6 +93,7 @@ func (p *parser) rule(n *yaml.Node) Rule {
 	if n.Kind != yaml.MappingNode {
 		return r
 	}
+	r.migrate()
 	if !OwnID(r.ID) {
 		p.fail(n, "a rule needs an id that begins with %s, in lowercase letters, digits and hyphens, such as %setcd-size", OwnPrefix, OwnPrefix)
 	}
