@@ -150,7 +150,8 @@ func differences(old, p *Part) (out []Change) {
 		if (name == taints || name == allocatablePods) && (was == "" || is == "") {
 			continue
 		}
-		if readable := was == "" || is == "" || (IsComparable(was) && IsComparable(is)); readable && !IsSame(was, is) && name != Revision && name != "" {
+		isReadable := was == "" || is == "" || (IsComparable(was) && IsComparable(is)) || isOtherURL(was, is)
+		if isReadable && !IsSame(was, is) && name != Revision && name != "" {
 			out = append(out, Change{Action: Altered, Setting: name, Old: was, New: is})
 		}
 	}

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"strings"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/secretfree"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -52,6 +54,14 @@ func digestOf(value string) string {
 
 // IsSame reports whether two stored values are equal. A record may have the digest of a value that is now stored as it is.
 func IsSame(a, b string) bool { return a == b || a == digestOf(b) || digestOf(a) == b }
+
+// maskedWord stands for a word in the path of a webhook's URL.
+const maskedWord = "redacted-" + string(redact.Unknown)
+
+// isOtherURL reports whether two values differ in what masking leaves of them, if either is a URL with a masked word.
+func isOtherURL(a, b string) bool {
+	return strings.Contains(a+b, "/"+maskedWord) && redact.URL(a) != redact.URL(b)
+}
 
 // IsComparable reports whether a stored value is equal to another exactly if the settings were.
 func IsComparable(value string) bool { return !IsRedacted(value) || concealed().MatchString(value) }

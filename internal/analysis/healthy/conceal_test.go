@@ -11,7 +11,7 @@ import (
 func TestARecordKeepsOnlyValuesThatAreKnownToBeSafe(t *testing.T) {
 	const cri = `plugins."io.containerd.grpc.v1.cri".`
 	for _, test := range []struct{ aspect, name, value string }{
-		{"flags", "--oidc-issuer-url", "https://login.example/tulip"},
+		{"flags", "--etcd-servers", "https://login.example/tulip"},
 		{"flags", "--oidc-issuer-url", "https://login.example?k=tulip"},
 		{"flags and variables", "--licence", "tulip"},
 		{"flags", "--manifest-url-header", "X-Team:tulip"},

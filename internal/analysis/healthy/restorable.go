@@ -116,10 +116,11 @@ func header(apiVersion, kind string, o objects.Object) document {
 	return document{"apiVersion": apiVersion, "kind": kind, "metadata": meta}
 }
 
-// unredactedJSON returns "" for a document that is large, or that has something to redact.
+// unredactedJSON returns "" for a document that is large, or that has something to redact. A masked word in a webhook's URL
+// may stay, so that the other fields can be reverted. See isExact.
 func unredactedJSON(d document) string {
 	text := encode(d)
-	if len(text) > largestObject || IsRedacted(text) || withoutMailboxes(redact.Text(text)) != text {
+	if len(text) > largestObject || IsRedacted(strings.ReplaceAll(text, maskedWord, "")) || withoutMailboxes(redact.Text(text)) != text {
 		return ""
 	}
 	return text

@@ -30,6 +30,9 @@ func (c comparison) fieldDifferences() (out []difference) {
 		}
 		present, _ := path.Get(now) // nil if the field was removed
 		last := path[len(path)-1]
+		if url := scalarText(present); last.Key == "url" && strings.Contains(url, maskedWord) && !isOtherURL(strings.Trim(change.Value, `"`), url) {
+			continue // the record has the URL before it was masked
+		}
 		switch {
 		case last.Key == "caBundle" && change.Op == edit.Set && present != nil:
 			d.unsafe = "the serving certificate may have been renewed with the CA bundle; set caBundle to the CA that has signed the present certificate"

@@ -76,6 +76,9 @@ func TestRevert(t *testing.T) {
 	)
 	webhooks := func(items ...string) string { return "webhooks: [" + strings.Join(items, ", ") + "]" }
 	changed := func(pairs ...string) string { return webhooks(strings.NewReplacer(pairs...).Replace(hook)) }
+	atURL := func(path, policy string) string {
+		return webhooks("{name: a, failurePolicy: " + policy + ", clientConfig: {url: 'https://a.example.com/" + path + "'}}")
+	}
 	workload := func(generation, replicas int, pod string) string {
 		return fmt.Sprintf("{metadata: {generation: %d}, spec: {replicas: %d, template: {spec: {%s}}}}", generation, replicas, pod)
 	}
@@ -86,11 +89,18 @@ func TestRevert(t *testing.T) {
 	const (
 		both     = `?set webhooks[name=pods.example.com].failurePolicy "Ignore" | ?set webhooks[name=pods.example.com].timeoutSeconds 5`
 		policy   = `?unsafe | ?set webhooks[name=pods.example.com].failurePolicy "Ignore"`
+		url      = `set webhooks[name=a].clientConfig.url "https://a.example.com/validate"`
+		ignore   = `set webhooks[name=a].failurePolicy "Ignore"`
 		template = "restore-template spec.template"
 		image    = "?restore-template spec.template.spec.containers[name=a].image"
 		claim    = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
 	)
 	for _, tt := range []struct{ name, kind, before, after, want, wantOfOldRecord string }{
+		{"a typo in a URL is masked", hooks, atURL("validate", "Ignore"), atURL("redacted-text", "Ignore"), url, url},
+		{"a masked URL is not written back", hooks, atURL("redacted-text", "Ignore"), atURL("validate", "Ignore"), none, none},
+		{"a field beside a masked URL", hooks, atURL("redacted-text", "Ignore"), atURL("redacted-text", "Fail"), ignore, ignore},
+		{"a record from before the URL was masked", hooks, atURL("quokka", "Ignore"), atURL("redacted-text", "Fail"), ignore, ignore},
+		{"a deleted configuration with a masked URL", hooks, atURL("redacted-text", "Ignore"), none, none, none},
 		{"each field alone", hooks, webhooks(hook), changed("Ignore", "Fail", "5", "30"), both, both},
 		{"a renewed CA stays", hooks, webhooks(hook), changed("Ignore", "Fail", "b2xk", "bmV3"), policy, policy},
 		{"only a renewed CA", hooks, webhooks(hook), changed("b2xk", "bmV3"), "unsafe", "unsafe"},

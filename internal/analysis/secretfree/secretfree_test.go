@@ -33,7 +33,7 @@ func TestOneUnknownPartKeepsAFileOnItsNode(t *testing.T) {
 		{host.ManifestFile, container + "command: [etcd, --§=tulip]", "name", "licence"},
 		{host.ManifestFile, container + "command: [etcd, --name§, tulip]", "", "=a"},
 		{host.ManifestFile, container + "command: [§]", "etcd", "sh, -c, login tulip"},
-		{host.ManifestFile, container + "args: ['--oidc-issuer-url=https://a.example§']", ":8443", "/tulip"},
+		{host.ManifestFile, container + "args: ['--etcd-servers=https://a.example§']", ":8443", "/tulip"},
 		{host.ManifestFile, container + "args: ['--oidc-issuer-url=https://a.example§']", "/", "?tulip"},
 		{host.ManifestFile, container + "args: ['--etcd-servers=https://a,https://§b']", "", "tulip@"},
 		{host.ManifestFile, container + "name: §", "etcd", "q8Zr3LmX0vTb7KwN5yHd"},
@@ -74,7 +74,7 @@ func TestDiffMask(t *testing.T) {
 +    server: https://audit.example/§
 +    server: https://10.0.0.1:6443
      command:
-+    - --oidc-issuer-url=https://login.example/§ # §
++    - --etcd-servers=https://login.example/§ # §
 +    - --licence=§
 +    - --licence
 +    - §
