@@ -28,9 +28,9 @@ func (a admission) decide(ctx context.Context, err error) error {
 		return err
 	case a.isUndo, a.Gate.IsWaived:
 		return nil
-	case a.DryRun && !a.Yes: // the change itself asks
+	case a.DryRun && !a.isUnattended(): // the change itself asks
 		return nil
-	case !a.Yes && a.operator().Decide(ctx, forbidden.Error()+"; go on all the same?"):
+	case !a.isUnattended() && a.operator().Decide(ctx, forbidden.Error()+"; go on all the same?"):
 		a.Gate.IsWaived = true
 		return nil
 	}

@@ -57,3 +57,19 @@ func TestOnlyAPersonGoesOnWithoutTheHaltSwitch(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise the plan would pause an owner, and then stop at the step that needs a decision.
+func TestAnUnattendedPlanIsRefusedInItsPreview(t *testing.T) {
+	for _, yes := range []bool{false, true} {
+		plan := &Fixer{Env: new(run.Env), Options: Options{Yes: yes}}
+		step, err := plan.forStep(sequence.Call{DryRun: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, err := range []error{step.acceptRisk(t.Context(), "the image is older"), step.acceptExcess(t.Context(), "two fields differ")} {
+			if (err != nil) != yes {
+				t.Errorf("with --yes=%t, the preview gives %v", yes, err)
+			}
+		}
+	}
+}

@@ -59,6 +59,9 @@ type Fixer struct {
 	// Wanted, unless it is zero, is the only cluster that may be changed.
 	Wanted clusterid.Identity
 
+	// isInUnattendedPlan is set for a step of a plan that --yes has confirmed.
+	isInUnattendedPlan bool
+
 	hosts   []string  // of --ssh
 	api     *gate.API // see cluster.go
 	nearEnd *remoteedit.NearEnd

@@ -116,12 +116,16 @@ func (x *Fixer) preparePruning(c *objectedit.Cluster, selected, current string) 
 	return selected
 }
 
+// isUnattended reports whether nobody can be asked.
+func (x *Fixer) isUnattended() bool { return x.Yes || x.isInUnattendedPlan }
+
 // acceptRisk makes sure that a person decides on the risk of a rollback. A single edit asks after its preview, which names it.
+// An unattended plan is refused in its preview, so that it does not stop after its first steps.
 func (x *Fixer) acceptRisk(ctx context.Context, risk string) error {
-	if risk == "" || x.DryRun {
+	if risk == "" || (x.DryRun && !x.isInUnattendedPlan) {
 		return nil
 	}
-	if x.Yes || (x.isStep() && !x.operator().Decide(ctx, risk+"; roll back all the same?")) {
+	if x.isUnattended() || (x.isStep() && !x.operator().Decide(ctx, risk+"; roll back all the same?")) {
 		return usererr.Hint(errors.New("it was not rolled back: "+risk),
 			"read the log of its pods; if the older image can use the data, run the command on a terminal and without --yes")
 	}
@@ -130,10 +134,10 @@ func (x *Fixer) acceptRisk(ctx context.Context, risk string) error {
 
 // acceptExcess is acceptRisk for a revert that takes back more than the mistake may be.
 func (x *Fixer) acceptExcess(ctx context.Context, excess string) error {
-	if excess == "" || x.DryRun || x.AllowUnproven {
+	if excess == "" || (x.DryRun && !x.isInUnattendedPlan) || x.AllowUnproven {
 		return nil
 	}
-	if x.Yes || (x.isStep() && !x.operator().Decide(ctx, excess+"; take them all back?")) {
+	if x.isUnattended() || (x.isStep() && !x.operator().Decide(ctx, excess+"; take them all back?")) {
 		return usererr.Hint(errors.New("it was not taken back: "+excess), "correct one field with ktriage fix object --set; or "+edit.UnprovenHint)
 	}
 	return nil

@@ -92,6 +92,7 @@ func (x *Fixer) forStep(call sequence.Call) (step *Fixer, err error) {
 	env.StdoutTTY = false
 	step = &Fixer{Env: &env, Options: x.Options, Gate: x.Gate, ScreenOf: x.ScreenOf, step: call}
 	step.Yes = false // the plan's operator answers
+	step.isInUnattendedPlan = x.Yes
 	step.DryRun = call.DryRun
 	step.Brief = !x.Verbose
 	step.EditID = call.EditID
