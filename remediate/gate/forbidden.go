@@ -22,10 +22,15 @@ func (f *Forbidden) Unwrap() error { return f.Err }
 
 // isForbiddenOnPurpose reports whether an error is a denial that no fault of the API server explains.
 //
+// Only an authorizer names the user. Any other denial comes from admission, which may be the fault.
 // An API server without its client CA takes everybody for anonymous. One that cannot load RBAC from etcd denies everything,
 // even /readyz, which every user may get (kubernetes, bootstrappolicy, system:public-info-viewer).
 func (a *API) isForbiddenOnPurpose(ctx context.Context, err error) bool {
-	if !live.IsForbidden(err) || principal.IsAnonymous(principal.DeniedIn(err.Error())) {
+	if !live.IsForbidden(err) {
+		return false
+	}
+	user := principal.DeniedIn(err.Error())
+	if isOfAdmission := user == "" && live.IsFromAPIServer(err); isOfAdmission || principal.IsAnonymous(user) {
 		return false
 	}
 	readiness := a.askBriefly(ctx, func(ctx context.Context) error {

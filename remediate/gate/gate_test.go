@@ -241,6 +241,7 @@ func TestADenialCountsOnlyIfTheAPIServerWorks(t *testing.T) {
 		{"RBAC denies the user while etcd is down", "alice", http.StatusInternalServerError, true, true},
 		{"a proxy denies everything", "", http.StatusForbidden, false, true},
 		{"the API server has not loaded RBAC", "kubernetes-admin", http.StatusForbidden, true, false},
+		{"admission denies everything", "", http.StatusOK, true, false},
 		{"the API server has lost its client CA", "system:anonymous", http.StatusOK, true, false},
 	} {
 		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -253,6 +254,9 @@ func TestADenialCountsOnlyIfTheAPIServerWorks(t *testing.T) {
 			}
 			w.WriteHeader(http.StatusForbidden)
 			message := fmt.Sprintf(`configmaps "ktriage-halt" is forbidden: User %q cannot get resource "configmaps"`, tt.user)
+			if tt.user == "" {
+				message = "admission control is denying all modifications"
+			}
 			json.NewEncoder(w).Encode(map[string]any{"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": 403, "message": message})
 		}))
 		t.Cleanup(web.Close)
