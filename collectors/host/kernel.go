@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -90,6 +91,7 @@ func (k *Kernel) Line(at time.Time, text string) {
 		return
 	}
 	if class, _ := interpret.Classify(text, "damage", "disk"); class != "" {
+		text = redact.Quote(text)
 		k.Disk = append(k.Disk, text[:min(len(text), 200)])
 		if len(k.Disk) > maxDiskLines {
 			k.Disk = k.Disk[1:]

@@ -156,7 +156,7 @@ func ParseManifest(path string, b []byte) Manifest {
 		return m
 	}
 	if err := yaml.Unmarshal(b, &pod); err != nil {
-		m.Broken = strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "error converting YAML to JSON: ")), " ")
+		m.Broken = strings.Join(strings.Fields(redact.Quote(strings.TrimPrefix(err.Error(), "error converting YAML to JSON: "))), " ")
 		return m
 	}
 	m.Pod, m.Namespace, m.References = pod.Metadata.Name, pod.Metadata.Namespace, apiReference(b)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/live/etcdauth"
 )
 
@@ -141,7 +142,8 @@ func explainRPC(ctx context.Context, err error, l *link, timeout time.Duration) 
 		return stopped(ctx, stageWaiting)
 	}
 	st := status.Convert(err)
-	f := failure{reason: collectors.ServerError, words: st.Message(), message: st.Message(), how: answered}
+	message := redact.Quote(st.Message())
+	f := failure{reason: collectors.ServerError, words: message, message: message, how: answered}
 	switch {
 	case etcdauth.Unauthenticated(err):
 		f.reason, f.kind = collectors.Unauthorized, etcd.AuthDenied
@@ -156,7 +158,7 @@ func explainRPC(ctx context.Context, err error, l *link, timeout time.Duration) 
 	case codes.Canceled: // the connection was given up by another request
 		f.reason, f.how = collectors.Unreachable, silent
 	case codes.Unimplemented:
-		f.reason, f.words = collectors.Absent, "this etcd has no such call: "+st.Message()
+		f.reason, f.words = collectors.Absent, "this etcd has no such call: "+message
 	case codes.Unavailable:
 		// etcd itself uses this code, to say that it has no leader. It puts
 		// its name before what it says; the transport does not.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // NodeObject reads the node's Node.
@@ -83,7 +84,7 @@ func (s *Session) nodeReady(ctx context.Context, t Target) error {
 			continue
 		}
 		if c.Status != want {
-			return fmt.Errorf("node %s has %s=%s: %s", t.Node, c.Type, c.Status, c.Message)
+			return fmt.Errorf("node %s has %s=%s: %s", t.Node, c.Type, c.Status, redact.Quote(c.Message))
 		}
 	}
 	return err
@@ -144,7 +145,7 @@ func (s *Session) runningPods(ctx context.Context, t Target) error {
 		case stateOf(pod).rejected && !existed:
 			doubt = Unavailable("the new pod %s/%s has failed, perhaps for a reason of its own: %s", pod.Namespace, pod.Name, pod.Status.Reason)
 		case stateOf(pod).rejected && !was.rejected:
-			return fmt.Errorf("pod %s/%s has failed: %s: %s", pod.Namespace, pod.Name, pod.Status.Reason, pod.Status.Message)
+			return fmt.Errorf("pod %s/%s has failed: %s: %s", pod.Namespace, pod.Name, pod.Status.Reason, redact.Quote(pod.Status.Message))
 		case t.RestartsKubelet && was.stable && !ready && !hasEnded: // many pods exit when the API server restarts
 			return fmt.Errorf("pod %s/%s is no longer Ready", pod.Namespace, pod.Name)
 		}

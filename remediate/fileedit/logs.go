@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/lastwords"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -34,7 +35,7 @@ func (n *Node) lastError(ctx context.Context, c cri.Container) string {
 	case status.Reason == "":
 		return ""
 	}
-	return fmt.Sprintf("%s, exit code %d%s", status.Reason, status.Exit, prefixed(": ", status.Message))
+	return fmt.Sprintf("%s, exit code %d%s", status.Reason, status.Exit, prefixed(": ", redact.Quote(status.Message)))
 }
 
 func (n *Node) kubeletLog(ctx context.Context) lastwords.Tail { return n.unitLog(ctx, kubeletUnit) }

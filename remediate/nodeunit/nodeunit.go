@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
@@ -29,7 +30,7 @@ type Systemctl func(ctx context.Context, args ...string) (string, error)
 func RunSystemctl(ctx context.Context, args ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
 	if err != nil {
-		return "", fmt.Errorf("systemctl %s: %s", strings.Join(args, " "), cmp.Or(strings.TrimSpace(string(out)), err.Error()))
+		return "", fmt.Errorf("systemctl %s: %s", strings.Join(args, " "), cmp.Or(redact.Quote(strings.TrimSpace(string(out))), err.Error()))
 	}
 	return string(out), nil
 }

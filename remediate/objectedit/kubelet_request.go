@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/kubeletcert"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -144,7 +145,7 @@ func (a api) advanceRequest(ctx context.Context, at string) ([]byte, error) {
 	}
 	for _, c := range r.Status.Conditions {
 		if c.Type == certificatesv1.CertificateDenied || c.Type == certificatesv1.CertificateFailed {
-			return nil, fmt.Errorf("%s: %s", c.Type, c.Message)
+			return nil, fmt.Errorf("%s: %s", c.Type, redact.Quote(c.Message))
 		}
 	}
 	if len(r.Status.Conditions) > 0 {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/collectors/redact"
 	writer "github.com/ktriage/ktriage/remediate/live"
 )
 
@@ -90,7 +91,7 @@ func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
 		for _, s := range list.Items {
 			for _, c := range s.Status.Conditions {
 				if c.Type == "Available" {
-					set("APIService "+s.Name, unless(c.Status == "True", c.Message))
+					set("APIService "+s.Name, unless(c.Status == "True", redact.Quote(c.Message)))
 				}
 			}
 		}

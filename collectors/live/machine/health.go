@@ -16,6 +16,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/graph"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
@@ -120,5 +121,8 @@ func ask(ctx context.Context, e host.Endpoint) host.Endpoint {
 	e.Status = resp.StatusCode
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
 	e.Body = strings.ToValidUTF8(string(b), "?")
+	if isListOfChecks := strings.HasPrefix(e.Body, "[+]") || strings.HasPrefix(e.Body, "[-]"); !isListOfChecks {
+		e.Body = redact.Quote(e.Body)
+	}
 	return e
 }

@@ -16,6 +16,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"k8s.io/client-go/util/exec"
+
+	"github.com/ktriage/ktriage/collectors/redact"
 )
 
 // A Runner runs a program in the container once. A non-zero exit is an exec.ExitError.
@@ -73,7 +75,7 @@ func (c *Conn) etcdctl(ctx context.Context, stdin string, args ...string) (strin
 // error, a fatal log entry, or else the first text, which may be the runtime's or a panic.
 func errorLine(stderr string, exit error) string {
 	text := ""
-	for line := range strings.Lines(stderr) {
+	for line := range strings.Lines(redact.Quote(stderr)) {
 		var entry struct {
 			Level, Msg string
 			Variable   string `json:"environment-variable"`

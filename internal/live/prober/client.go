@@ -2,6 +2,7 @@ package prober
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"net"
@@ -11,6 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/kubeapi"
 )
@@ -57,9 +59,17 @@ func transient(err error) bool {
 	return ok && timeout.Timeout() || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
-// do makes one request. In and out may be nil.
+// do makes one request, and masks the messages of the objects that it gets. In and out may be nil.
 func (c *client) do(ctx context.Context, method, path string, in, out any) error {
-	return c.Do(ctx, kubeapi.Request{Method: method, Path: path, In: in, Out: out})
+	var body []byte
+	if err := c.Do(ctx, kubeapi.Request{Method: method, Path: path, In: in, Out: &body}); err != nil || out == nil {
+		return err
+	}
+	if raw, isRaw := out.(*[]byte); isRaw {
+		*raw = body
+		return nil
+	}
+	return json.Unmarshal(redact.MessagesOfJSON(body), out)
 }
 
 // now is the time by the API server's clock, which dates the objects.

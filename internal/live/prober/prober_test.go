@@ -54,6 +54,8 @@ func TestOutcomes(t *testing.T) {
 		{"no scheduler", &cluster{pod: `spec: {schedulerName: default-scheduler}`}, canary.Scheduled, canary.Failed, "has no node"},
 		{"no room", &cluster{pod: `status: {conditions: [{type: PodScheduled, reason: Unschedulable, message: Too many pods}]}`},
 			canary.Scheduled, canary.Skipped, "Too many pods"},
+		{"a message has an unknown word", &cluster{pod: `status: {conditions: [{type: PodScheduled, reason: Unschedulable, message: rejected with sesame}]}`},
+			canary.Scheduled, canary.Skipped, "rejected with redacted-text"},
 		{"no image", &cluster{pod: `{spec: {nodeName: n1}, status: {containerStatuses: [{name: canary, state: {waiting: {reason: ErrImageNeverPull}}}]}}`},
 			canary.Ready, canary.Skipped, "example.com/pause:9"},
 		{"a policy denies pods/status", &cluster{pod: `spec: {nodeName: n1}`, reject: map[string]string{"PATCH pods": "422 " + denied}},
