@@ -59,8 +59,6 @@ func (p *planner) snapshot(why string) error {
 			if p.Recipe == edit.SaveSnapshot {
 				args[ArgMustCopy] = "true"
 				p.note("upstream's distroless etcd image cannot copy it out; nothing is saved then, so run this on a control-plane node")
-			} else {
-				p.note("if etcd's image cannot copy it out, it stays there until the last step, and no snapshot is kept")
 			}
 		}
 		p.noteOwnBackup()
@@ -79,17 +77,26 @@ func (p *planner) snapshot(why string) error {
 // removableSuffix is etcdexec.RemovableSuffix. Without it, an image that lacks rm could not delete the file.
 const removableSuffix = ".part"
 
-// deleteSnapshotOnNode ends the plan with the deletion of a snapshot that may have stayed in a data directory.
-func (p *planner) deleteSnapshotOnNode() {
+// settleSnapshotOnNode decides what becomes of a snapshot that cannot be copied out of a data directory. It is kept if
+// nothing else can undo the plan: etcd's database beside it has the same Secrets. Otherwise the last step deletes it.
+func (p *planner) settleSnapshotOnNode() {
 	for _, s := range p.Steps {
-		if a := s.Action; a.Kind == Snapshot && a.Args[ArgNodeFile] != "" && a.Args[ArgMustCopy] == "" {
-			p.add(Step{
-				Action: Action{Kind: DeleteSnapshot, Target: a.Target, Args: map[string]string{ArgNodeFile: a.Args[ArgNodeFile]}},
-				Why:    "it holds every Secret, and takes space on etcd's disk",
-				Manual: "rm -f " + command.Quote(a.Args[ArgNodeFile]) + "   # on the node",
-				Undo:   "none: save a new snapshot",
-			})
+		a := s.Action
+		if a.Kind != Snapshot || a.Args[ArgNodeFile] == "" || a.Args[ArgMustCopy] != "" {
+			continue
 		}
+		if p.reliesOnSnapshot() {
+			a.Args[ArgKeep] = "true"
+			p.note("if etcd's image cannot copy the snapshot out, it stays on the node of %s until you delete it", a.Target.Name)
+			continue
+		}
+		p.note("if etcd's image cannot copy the snapshot out, it stays on the node until the last step, and no snapshot is kept")
+		p.add(Step{
+			Action: Action{Kind: DeleteSnapshot, Target: a.Target, Args: map[string]string{ArgNodeFile: a.Args[ArgNodeFile]}},
+			Why:    "it holds every Secret, and takes space on etcd's disk",
+			Manual: "rm -f " + command.Quote(a.Args[ArgNodeFile]) + "   # on the node",
+			Undo:   "none: save a new snapshot",
+		})
 	}
 }
 

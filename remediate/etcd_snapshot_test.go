@@ -84,3 +84,20 @@ func TestSnapshotCheckWorksWhenPasted(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlanNeverDeletesTheSnapshotThatUndoesIt(t *testing.T) {
+	change := noSpace(replies{
+		"get config:/etcd": `{"origin":"exec"}`,
+		"call etcd://10.0.0.11:2379/kv/range?count_only=true&key=%2Fregistry%2Fevents%2F&prefix=true": `{"header":{"cluster_id":7,"member_id":1},"count":9000}`,
+	})
+	for _, deletesEvents := range []bool{false, true} {
+		p, err := make3(t, &NoSpace, Options{File: "/a.db", DeleteEvents: deletesEvents}, change)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isKept, isDeleted := p.Steps[0].Action.Args[ArgKeep] != "", p.Steps[len(p.Steps)-1].Action.Kind == DeleteSnapshot
+		if isKept != deletesEvents || isDeleted == deletesEvents {
+			t.Errorf("Events are deleted: %t; the snapshot is kept: %t, and deleted: %t", deletesEvents, isKept, isDeleted)
+		}
+	}
+}

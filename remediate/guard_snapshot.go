@@ -13,6 +13,11 @@ import (
 // object, and the API servers compact every five minutes.
 var needsBackup = []Kind{DeleteEventKeys, RemoveMember}
 
+// reliesOnSnapshot reports whether the plan has a step that only a snapshot can undo.
+func (p *Plan) reliesOnSnapshot() bool {
+	return slices.ContainsFunc(p.Steps, func(s Step) bool { return slices.Contains(needsBackup, s.Action.Kind) })
+}
+
 // checkSnapshot refuses to go on after a snapshot whose hash was not compared, if the plan relies on that snapshot.
 // The outcome is that of any step.
 func (p *Plan) checkSnapshot(outcome Outcome) error {
@@ -25,7 +30,7 @@ func (p *Plan) checkSnapshot(outcome Outcome) error {
 		Worst:  "it may be impossible to restore",
 		Access: "verify the file on its node with the command that was printed, or save a snapshot there, without --etcd-via exec",
 	}
-	if slices.ContainsFunc(p.Steps, func(s Step) bool { return slices.Contains(needsBackup, s.Action.Kind) }) {
+	if p.reliesOnSnapshot() {
 		unknown.Access += "; then repeat the recipe with --no-snapshot"
 	} else if p.Recipe != edit.SaveSnapshot {
 		unknown.Cost = safety.Recoverable // the step's progress says that it is not verified

@@ -44,6 +44,7 @@ const (
 	ArgFile      = "file"      // of Snapshot
 	ArgNodeFile  = "nodeFile"  // of Snapshot through exec and DeleteSnapshot: a path in the member's container
 	ArgMustCopy  = "mustCopy"  // of Snapshot through exec: "true" if it is of no use unless it can be copied to ArgFile
+	ArgKeep      = "keep"      // of Snapshot through exec: "true" if it stays on the node when it cannot be copied out
 	ArgNoRestore = "noRestore" // of Snapshot through exec: "true" if the disk may lack room to verify it by a trial restore
 	ArgKeepSince = "keepSince" // of a resumed Snapshot: an intact ArgFile written after this time is the step's own
 )

@@ -149,7 +149,7 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 	if err := r.plan(pl); err != nil {
 		return nil, err
 	}
-	pl.deleteSnapshotOnNode()
+	pl.settleSnapshotOnNode()
 	pl.caution()
 	for i := range p.Steps {
 		if err := r.checkInvariants(s, o, p.Steps[i].Action.Kind); err != nil && !preview {

@@ -11,6 +11,7 @@ import (
 const (
 	OutFile           = "file"       // its path; after "member:" if it is on that member's node
 	OutVerified       = "verified"   // Yes if the member's hash matches; else "no: " and what was checked
+	OutRemoval        = "removal"    // the command that deletes a file which is kept on a node
 	OutFileSHA256     = "fileSHA256" // of the whole file, as sha256sum prints it
 	OutDatabaseSHA256 = "sha256"     // of the database alone: the 32 bytes that the member appends
 )

@@ -10,13 +10,14 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/live/etcdexec"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
 
 // saveOnNode has etcdctl write the snapshot inside the member's container. If it can be read there, it is copied out and
-// deleted. Otherwise it stays until the plan's last step.
+// deleted. Otherwise it stays until the plan's last step, or for good with ArgKeep.
 func (a *Actuator) saveOnNode(ctx context.Context, x remediate.Action) (remediate.Outcome, error) {
 	c, err := a.member(ctx, x.Target.Name)
 	if err != nil {
@@ -111,6 +112,9 @@ func (a *Actuator) saveAndVerify(ctx context.Context, exec *etcdexec.Conn, x rem
 		return nil, fmt.Errorf("snapshot of %s: %w", x.Target.Name, err)
 	}
 	out := remediate.Outcome{remediate.OutFile: x.Target.Name + ":" + file}
+	if x.Args[remediate.ArgKeep] != "" {
+		out[remediate.OutRemoval] = "rm " + command.Quote(file)
+	}
 	checked := "only its length was checked"
 	if status != nil {
 		checked = "its pages and keys are readable, but its SHA-256 was not compared"

@@ -111,14 +111,17 @@ func TestExecLeavesNoSnapshotOnTheNode(t *testing.T) {
 		member, mustCopy string
 		shell            bool
 		content          []byte
+		keep, removal    string
 		wantErr          string
 		isCopied, stays  bool
 	}{
-		"on this node":                {member: here, content: sound, isCopied: true},
-		"with a shell":                {member: elsewhere, shell: true, content: sound, isCopied: true},
-		"with a shell, a flipped bit": {member: elsewhere, shell: true, content: flipped, wantErr: "hash"},
-		"distroless, for itself":      {member: elsewhere, mustCopy: "true", content: sound, wantErr: "none was saved"},
-		"distroless, before a repair": {member: elsewhere, content: sound, stays: true},
+		"on this node":                     {member: here, content: sound, isCopied: true},
+		"with a shell":                     {member: elsewhere, shell: true, content: sound, isCopied: true},
+		"with a shell, a flipped bit":      {member: elsewhere, shell: true, content: flipped, wantErr: "hash"},
+		"distroless, for itself":           {member: elsewhere, mustCopy: "true", content: sound, wantErr: "none was saved"},
+		"distroless, before a repair":      {member: elsewhere, content: sound, stays: true},
+		"distroless, as the only backup":   {member: elsewhere, keep: "true", content: sound, stays: true, removal: "rm /a.db.part"},
+		"with a shell, as the only backup": {member: elsewhere, keep: "true", shell: true, content: sound, isCopied: true},
 	} {
 		root, local := t.TempDir(), filepath.Join(t.TempDir(), "a.db")
 		a := New(Config{
@@ -131,7 +134,12 @@ func TestExecLeavesNoSnapshotOnTheNode(t *testing.T) {
 		action := remediate.Action{Kind: remediate.Snapshot, Target: collectors.Target{Name: "cp-2"}, Args: map[string]string{
 			remediate.ArgNodeFile: "/a.db.part", remediate.ArgFile: local, remediate.ArgMustCopy: tt.mustCopy,
 		}}
-		if _, err := a.Do(t.Context(), action); (err != nil) != (tt.wantErr != "") || !strings.Contains(fmt.Sprint(err), tt.wantErr) {
+		action.Args[remediate.ArgKeep] = tt.keep
+		out, err := a.Do(t.Context(), action)
+		if got := out[remediate.OutRemoval]; got != tt.removal {
+			t.Errorf("%s: got the removal %q, want %q", name, got, tt.removal)
+		}
+		if (err != nil) != (tt.wantErr != "") || !strings.Contains(fmt.Sprint(err), tt.wantErr) {
 			t.Errorf("%s: got %v, want %q", name, err, tt.wantErr)
 		}
 		if copied, _ := os.ReadFile(local); slices.Equal(copied, sound) != tt.isCopied || (len(copied) > 0) != tt.isCopied {
@@ -141,7 +149,7 @@ func TestExecLeavesNoSnapshotOnTheNode(t *testing.T) {
 			t.Errorf("%s: the node has %v, want a file: %t", name, left, tt.stays)
 		}
 		action.Kind = remediate.DeleteSnapshot
-		_, err := a.Do(t.Context(), action)
+		_, err = a.Do(t.Context(), action)
 		if left, _ := os.ReadDir(root); err != nil || len(left) > 0 {
 			t.Errorf("%s: after the last step, got %v and %v", name, err, left)
 		}

@@ -64,6 +64,7 @@ func result(r remediate.Record) string {
 // outcomeSentences has the format for the value of each outcome that the operator needs.
 var outcomeSentences = map[string]string{
 	remediate.OutFile:    "the snapshot is in the file %s",
+	remediate.OutRemoval: "the snapshot holds every Secret; when you no longer need it, run on its node: %s",
 	remediate.OutDeleted: "Events deleted: %s",
 	"revision":           "the snapshot has revision %s",
 	"leftover":           "a leftover copy stays at %s",
