@@ -41,9 +41,7 @@ func (s *Session) localFiles(ctx context.Context, node staticetcd.Node, inCluste
 		f.Store = own.Identified
 		return f
 	}
-	if errors.Is(err, fs.ErrNotExist) && own.WAL.Commit > 0 {
-		f.Damage = "the file is missing"
-	}
+	f.Damage = damageOf(own, err)
 	// Data that was moved aside stands in only for data that is absent. Beside a damaged database it is history.
 	absent := errors.Is(err, fs.ErrNotExist) || err == nil && own.Damage == ""
 	aside, _ := fs.Glob(os.DirFS(root.Path(node.DataDir)), staticetcd.Aside("member", "*")+"/snap/db")
@@ -65,6 +63,20 @@ func (s *Session) localFiles(ctx context.Context, node staticetcd.Node, inCluste
 		}
 	}
 	return f
+}
+
+// bootstrapEntries is more than etcd logs by itself in a new cluster, and less than Kubernetes writes at its first start.
+const bootstrapEntries = 100
+
+// damageOf says what is wrong with a database that is not usable, or returns "". err is that of reading it.
+func damageOf(db boltfile.Member, err error) string {
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && db.WAL.Commit > 0:
+		return "the file is missing"
+	case err == nil && db.Damage == "" && db.WAL.Commit > bootstrapEntries: // a failed start recreates a missing file
+		return "it is empty, but its WAL has writes"
+	}
+	return db.Damage
 }
 
 func usable(db boltfile.Member) bool { return db.Damage == "" && db.Keys > 0 }

@@ -32,7 +32,7 @@ func (s Survey) reviewRestore() Loss {
 	for _, p := range s.Named() {
 		v, answers := s.ViewOf(p)
 		m := MemberState{Name: p.Label()}
-		switch hasOwnData := s.OnNode && s.Node.HasURL(p.URLs) && s.ownsData(); {
+		switch hasOwnData := s.OnNode && s.Node.HasURL(p.URLs) && s.ownsData() && s.Files.doubt() == ""; {
 		case v.Learner:
 			continue
 		case answers && !v.Alone() && s.knowsAllOthers(v):

@@ -152,6 +152,20 @@ func TestAMemberThatStartedBehindAFirewallIsNotRebuilt(t *testing.T) {
 	}
 }
 
+func TestAnOnlyMemberWithADamagedWALMayBeRestored(t *testing.T) {
+	survey := recovery.Survey{OnNode: true}
+	survey.Node.Peer = staticetcd.Peer{Name: "cp-1", URLs: []string{"https://10.0.0.11:2380"}}
+	survey.Node.DataDir, survey.Node.Obstacles = "/var/lib/etcd", []string{"the kubelet is not running"}
+	survey.Files.Store.Name, survey.Files.Store.Keys = survey.Node.Database(), 1
+	if survey.CheckRestore() == nil {
+		t.Error("a member with intact data is restored, although it only has to be started")
+	}
+	survey.Files.WAL.Flaw = "a record does not match its CRC"
+	if v := survey.CheckRestore(); v != nil {
+		t.Errorf("with a damaged WAL: got %s", v.Reason)
+	}
+}
+
 var hintedCommand = regexp.MustCompile(`(?m)^    on (?:cp-|10\.0\.0\.1)(\d): (.*)$`)
 
 func (w *world) checkRefusal(t *testing.T, local int, err error) {

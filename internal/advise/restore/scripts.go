@@ -29,6 +29,7 @@ run etcdutl version || { tool=etcdctl; run etcdctl version; } # older images hav
 for db in member/snap/db $(cd "$data" && ls -r member.ktriage-*/snap/db 2>/dev/null); do
   [ "$discard" != yes ] || break
   db=$data/$db
+  [ -s "$db" ] || ! ls "${db%/snap/db}"/wal/*.wal >/dev/null 2>&1 || ` + failEmptyScript + `
   [ -s "$db" ] || continue
   rm -f "$work/copy.db"
   cp --reflink=auto "$db" "$work/copy.db" || fail "$db ` + CannotCompare + `; to give it up, export @DISCARD@=yes"
@@ -43,7 +44,14 @@ hint: if it is damaged, run this to give it up, and paste the block again (the d
 @KEEP@  fail "hint: @WHY_NO_COPY@; to give them up, run this and paste the block again (the database is kept):
     on "@LABEL@": export @DISCARD@=yes"
 done
-`
+@DEMAND_CONSENT@`
+
+	// demandConsentScript is for a node whose WAL is known to have writes. Any database with data has ended the block before it.
+	demandConsentScript = `[ "$discard" = yes ] || ` + failEmptyScript + "\n"
+
+	failEmptyScript = `fail "the data in $data ` + CannotCompare + `: a WAL has writes, and its database is missing or empty
+hint: run this to give them up, and paste the block again (the WAL is kept):
+    on "@LABEL@": export @DISCARD@=yes"`
 
 	keepScript = `  [ -e @SEPARATED@ ] || fail "hint: to keep them, restore this node's data instead:
     on "@LABEL@": cp $(printf '%q %q' "$db" "$data"/etcd-@LABEL@-$revision.db)

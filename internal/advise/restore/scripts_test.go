@@ -268,6 +268,29 @@ func TestADamagedDatabaseIsGivenUpOnlyWithConsent(t *testing.T) {
 	n.bash(true, "export "+DiscardVariable+"=yes\n"+r.script(steps[0].script, n.e.Node.Peer))
 }
 
+func TestAWALWithoutItsDatabaseIsGivenUpOnlyWithConsent(t *testing.T) {
+	for name, tt := range map[string]struct{ change, damage string }{
+		"missing":                     {`rm snap/db`, "the file is missing"},
+		"recreated by a failed start": {`printf 0 >snap/db`, "it is empty, but its WAL has writes"},
+		"unknown to the runbook":      {`rm snap/db; mkdir wal; touch wal/0-0.wal`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode(t)
+			n.bash(true, "cd my*/member; "+tt.change)
+			n.e.Files.Damage = tt.damage
+			r := n.print()
+			if warns := strings.Contains(r.Markdown(), "The steps stop on a"); warns != (tt.damage != "") {
+				t.Errorf("got the warnings %q", r.Warnings)
+			}
+			if output := n.paste(r, -1); !strings.Contains(output, CannotCompare) {
+				t.Errorf("got %s", output)
+			}
+			n.bash(true, "export "+DiscardVariable+"=yes\n"+r.script(steps[0].script, n.e.Node.Peer))
+			n.paste(r, 2, 3, 5)
+		})
+	}
+}
+
 func TestAnAbandonedRestoreIsForgotten(t *testing.T) {
 	n := newNode(t)
 	r := n.print()

@@ -76,6 +76,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 		"@SWAP_WAL@", when(r.Node.WALDir != "", swapWALScript),
 		"@DISARM@", when(len(r.Snapshot.Alarms) > 0, "retry \"etcd to disarm its alarms\" ctl alarm disarm\n"),
 		"@KEEP@", when(!bound.Separate && !bound.CannotCopy, keepScript),
+		"@DEMAND_CONSENT@", when(bound.CannotCopy, demandConsentScript),
 		"@WHY_NO_COPY@", whyNoCopy,
 		"@SAME_CA@", when(len(r.ClusterCA) > 0, sameCAScript),
 		"@PROBE@", when(len(r.LeftOut) > 0, probeScript),
