@@ -51,7 +51,10 @@ func (r *trial) interrupt(n int, row *stepRow) {
 	faults := []func(int) string{r.killAtStart, r.loseMember, r.killBeforeJournal}
 	if r.exec {
 		how := drops[variant%len(drops)]
-		faults = []func(int) string{r.killAtStart, func(n int) string { return r.dropStream(n, how) }, r.loseMember}
+		faults = []func(int) string{r.killAtStart, func(n int) string { return r.dropStream(n, how) }}
+		if row.kind != "etcd.delete-snapshot" { // it needs only the member that has the file
+			faults = append(faults, r.loseMember)
+		}
 	}
 	for _, fault := range faults {
 		name := fault(n)
@@ -219,6 +222,7 @@ var commandOf = map[string]struct {
 	"etcd.snapshot": {" snapshot save", true}, "etcd.defragment": {" defrag", true},
 	"etcd.move-leader": {" move-leader", true}, "etcd.remove-member": {" member remove", true},
 	"etcd.disarm": {" alarm disarm", false}, "etcd.compact": {" compaction", false}, "etcd.verify-write": {" put", false},
+	"etcd.delete-snapshot": {" snapshot status", false}, // the deleting command always fails, so this one has the outcome
 }
 
 func (r *trial) dropStream(n int, how drop) string {

@@ -207,11 +207,11 @@ func (r *trial) checkResult() {
 func (r *trial) checkSnapshots() {
 	pattern := "snapshots/*.db"
 	if r.exec {
-		pattern = "*/data/*.db"
+		pattern = "*/data/*.db.part" // the stand-in container cannot copy it out
 	}
 	files, _ := filepath.Glob(r.path(pattern))
-	if len(files) == 0 {
-		r.t.Error("there is no snapshot")
+	if isKept := !r.exec || r.recipe == remove; (len(files) > 0) != isKept {
+		r.t.Errorf("got the snapshots %q, want one: %t", files, isKept)
 	}
 	for _, file := range files {
 		b, err := os.ReadFile(file)

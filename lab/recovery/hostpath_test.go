@@ -39,13 +39,18 @@ func TestRestoreWithAnotherHostPath(t *testing.T) {
 				c.inject(c.nodes[2], fault{corrupt, damagedMeta})
 			}
 
-			stops := 0
+			stops, damaged := 0, 0
 			for _, b := range parseRunbook(o.show(c.nodes[0], "ktriage etcd restore-runbook /root/etcd.db --members "+tt.members).stdout) {
 				n := c.node(b.node)
 				out := n.bash(unattended(b.script))
-				if n == moved && strings.Contains(out.stderr, "/var/lib/etcd-moved/member/snap/db has writes") {
+				withConsent := "export " + discardVariable + "=yes\n" + unattended(b.script)
+				switch {
+				case n == moved && strings.Contains(out.stderr, "/var/lib/etcd-moved/member/snap/db has writes"):
 					stops++
-					out = n.bash("export " + discardVariable + "=yes\n" + unattended(b.script))
+					out = n.bash(withConsent)
+				case n != moved && strings.Contains(out.stderr, "/var/lib/etcd/member/snap/db cannot be compared"):
+					damaged++
+					out = n.bash(withConsent)
 				}
 				if out.exit != 0 {
 					t.Fatalf("step %d on %s:\n%s%s", b.step, n.name, out.stdout, out.stderr)
@@ -56,6 +61,9 @@ func TestRestoreWithAnotherHostPath(t *testing.T) {
 			}
 			if tt.newer != (stops == 1) {
 				t.Errorf("the steps stopped %d times for the data of cp-2", stops)
+			}
+			if tt.newer && damaged != 2 || !tt.newer && damaged != 0 {
+				t.Errorf("the steps stopped %d times for the damaged databases of cp-1 and cp-3", damaged)
 			}
 			c.await("the nodes form one cluster", c.oneCluster)
 			moved.do("ls /var/lib/etcd-moved/member.ktriage-*/snap/db; [ ! -e /var/lib/etcd ]")
