@@ -19,6 +19,9 @@ type Disks struct {
 	// Emptied is set, with its Path and Bootstrapped, if etcd's data directory has neither a database nor a WAL.
 	// [Node.EtcdDataDir] says whether that directory is known to be etcd's.
 	Emptied *EtcdData `json:"emptied,omitempty"`
+	// Reset is kubeadm's data directory for etcd, if it is empty on a node without a control plane or kubelet.conf.
+	// kubeadm reset leaves a node so. Older captures do not tell.
+	Reset string `json:"reset,omitempty" cel:"-"`
 	// Saved has the largest backups in etcd's data directory, up to [MostSavedSnapshots]. Older captures have none.
 	Saved []SavedSnapshots `json:"saved,omitempty"`
 	// Backups is the place of [BackupsDir], or of its parent. It is set only with Saved.

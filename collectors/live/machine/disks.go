@@ -69,7 +69,7 @@ func (s *Source) disks(ctx context.Context) (host.Disks, *collectors.Gap) {
 			d.Backups = &p
 		}
 	}
-	d.Emptied = s.emptied(n)
+	d.Emptied, d.Reset = s.emptied(n), s.resetDataDir(n)
 	if data := d.Etcd; data != nil && data.DB > 0 && !data.LacksWAL && len(n.Of(host.Etcd)) == 0 {
 		data.Damage = inBackground(ctx, damageTime, func(ctx context.Context) string { return s.damageIn(ctx, data.Path) })
 	}
@@ -296,4 +296,17 @@ func (s *Source) etcdData(d *host.Disks, dir string) {
 	e.Bootstrapped = s.bootstrapped()
 	e.Initialized = initialized(member, birthTime(member), snaps, !e.Bootstrapped.IsZero())
 	d.Etcd, d.Saved = &e, s.backupsBeside(dir)
+}
+
+// resetDataDir returns etcd's default data directory if the node is as kubeadm reset leaves it, or "".
+func (s *Source) resetDataDir(n host.Node) string {
+	const dir = "/var/lib/etcd"
+	if _, err := os.Lstat(s.at("/etc/kubernetes/kubelet.conf")); !os.IsNotExist(err) || n.IsControlPlane() {
+		return ""
+	}
+	entries, err := os.ReadDir(s.at(dir))
+	if err != nil || len(entries) > 0 {
+		return ""
+	}
+	return dir
 }

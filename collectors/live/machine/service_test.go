@@ -192,6 +192,24 @@ func TestAnEmptiedDataDirectory(t *testing.T) {
 	}
 }
 
+func TestANodeAfterKubeadmReset(t *testing.T) {
+	onLinux(t)
+	for file, want := range map[string]string{
+		"var/lib/other":               "/var/lib/etcd",
+		"var/lib/etcd/member/snap/db": "",
+		"etc/kubernetes/kubelet.conf": "", // its disk may only be unmounted
+	} {
+		root := t.TempDir()
+		write(t, filepath.Join(root, file), nil)
+		if err := os.MkdirAll(filepath.Join(root, "var/lib/etcd"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if got := newSource(Config{Root: root}, nil).resetDataDir(host.Node{}); got != want {
+			t.Errorf("with %s: got %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestEtcdWithoutADataDirFlagUsesItsWorkingDirectory(t *testing.T) {
 	onLinux(t)
 	root, proc := t.TempDir(), t.TempDir()

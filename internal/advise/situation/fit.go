@@ -106,7 +106,7 @@ func (f *fitting) passesReview(s *advice.Step) bool {
 		return true
 	}
 	if veto.Loss != nil && loss.Unproven {
-		if look, applies := f.lookAtMembers(loss.Unseen); applies {
+		for _, look := range f.lookAtMembers(s.Line.Effect, loss.Unseen, f.evidence) {
 			look.Grounds = s.Grounds
 			f.looks = advice.Add(f.looks, look)
 		}

@@ -1,11 +1,14 @@
 package situation
 
 import (
+	"net"
+	"net/url"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
@@ -53,6 +56,37 @@ func FindLoneMember(views []*collectors.Snapshot, findings []checks.Finding) *Lo
 // isAboutLoneMember reports whether the finding's etcd is the run's lone member, and gave no member list.
 func (x Situation) isAboutLoneMember(e recovery.RunEvidence) bool {
 	return x.LoneMember != nil && e.Members <= 1 && e.Quorum == "" && etcd.MarkedStore(x.Finding.Marks) == ""
+}
+
+// mayHaveUnlistedPeers reports whether the only known member may be the first of a larger cluster that still works. It
+// is stopped, its cluster's endpoint is not its own address, and the run has asked no API server but its own.
+func (x Situation) mayHaveUnlistedPeers(members roster, e recovery.RunEvidence) bool {
+	if len(members) != 1 || members[0].answers || members[0].hasProcess || e.Voters > 0 || e.Members > 1 {
+		return false
+	}
+	var node host.Node
+	var endpoint string
+	for _, view := range x.views() {
+		if record, _ := healthy.Given.One(view); recordedMembers(record) > 0 {
+			return false
+		}
+		n, away := host.Nodes.One(view)
+		if files, _ := host.Named.One(view); away == nil && n.Name == members[0].node && !staticetcd.IsOwnEndpoint(n, files) {
+			node, endpoint = n, files.Endpoint
+		}
+	}
+	return endpoint != "" && !slices.ContainsFunc(x.views(), func(view *collectors.Snapshot) bool {
+		access, _ := cluster.HowReached.One(view)
+		server, err := url.Parse(access.Server)
+		return err == nil && server.Host != "" && (server.Host == endpoint || !isOwnServer(node, server))
+	})
+}
+
+// isOwnServer reports whether a URL leads straight to a node's API server.
+func isOwnServer(n host.Node, server *url.URL) bool {
+	name := server.Hostname()
+	isLoopback := name == "localhost" || net.ParseIP(name).IsLoopback()
+	return server.Port() == n.Port() && (isLoopback || name == n.Name || name == n.Advertised())
 }
 
 // comparesMembers reports whether a step only compares the hashes of the members' data.

@@ -22,12 +22,40 @@ func (x Situation) reviewLoss(s advice.Step, e recovery.RunEvidence) recovery.Lo
 	return recovery.ReviewLoss(s.Line.Effect, x.voters(members, e), x.subject(members, nodes))
 }
 
-// lookAtMembers returns the step that shows whether the members on some nodes still have their data. nodes may be empty.
-func (x Situation) lookAtMembers(nodes []string) (advice.Step, bool) {
-	unseen := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return x.hasSeen(node) || !command.Usable(node) })
-	if overSSH, applies := x.RunOverSSH(unseen...); applies {
-		return overSSH, true
+// lookAtMembers returns the steps that get the evidence for a withheld step. nodes are those that have it, and may be empty.
+func (x Situation) lookAtMembers(withheld effect.Kind, nodes []string, e recovery.RunEvidence) (looks []advice.Step) {
+	add := func(s advice.Step, applies bool) {
+		if applies {
+			looks = append(looks, s)
+		}
 	}
+	members := x.roster()
+	if withheld == effect.Restore && x.mayHaveUnlistedPeers(members, e) {
+		add(x.Step(checks.Remedy{
+			Title:   "check through the cluster's shared endpoint whether other members work; that report has the repair",
+			Command: "ktriage doctor --kubeconfig {etc admin.conf}", Risk: checks.ReadOnly, Where: effect.Node, On: members[0].node,
+		}))
+		return looks
+	}
+	unseen := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return x.hasSeen(node) || !command.Usable(node) })
+	add(x.RunOverSSH(unseen...))
+	switch {
+	case withheld == effect.Restore && (len(unseen) > 0 || len(nodes) == 0):
+		add(x.Step(captureMembers))
+	case len(looks) == 0:
+		add(x.Step(lookAtMember(nodes, unseen)))
+	}
+	return looks
+}
+
+// captureMembers gets the evidence for a restore without SSH. A run on one node can show only one member to be lost.
+var captureMembers = checks.Remedy{
+	Title:   "if you cannot use SSH, save a capture; give all of them to one run of ktriage doctor, whose report has the repair",
+	Command: `ktriage doctor --node --record "$(hostname).tar.gz"`, Risk: checks.ReadOnly, Where: effect.EachEtcdNode,
+}
+
+// lookAtMember shows whether the first of some members still has its data. It prefers a node that the run has not seen.
+func lookAtMember(nodes, unseen []string) checks.Remedy {
 	look := checks.Remedy{
 		Title:   "check whether etcd still has its data; the report there has the repair",
 		Command: "{ktriage doctor --node}", Risk: checks.ReadOnly, Where: effect.EachEtcdNode,
@@ -39,7 +67,7 @@ func (x Situation) lookAtMembers(nodes []string) (advice.Step, bool) {
 		look.Title, look.Command = "find out why etcd is not running", "{containers etcd}; {container-log etcd 50}"
 		look.Where, look.On = effect.Node, nodes[0]
 	}
-	return x.Step(look)
+	return look
 }
 
 // hasSeen reports whether the run saw a node from within.

@@ -144,7 +144,7 @@ func (m testMember) view(t *testing.T, all []testMember) *collectors.Snapshot {
 	for _, other := range all {
 		peer := host.Peer{Name: other.name, Addr: other.address + ":2380"}
 		if !other.runs() || other.fate == firewalled || m.fate == firewalled {
-			peer.Failed = "no answer"
+			peer.Failed = "connection timed out"
 		}
 		if other.name != m.name {
 			peers = append(peers, peer)

@@ -3,6 +3,7 @@ package situation
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -17,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/trait"
+	"github.com/ktriage/ktriage/internal/model/unfinished"
 )
 
 // A sighting is all that a run saw of one etcd member, from any viewpoint.
@@ -101,13 +103,38 @@ func (x Situation) roster() (members roster) {
 	for _, view := range x.views() {
 		members.noteRoutes(view)
 	}
+	members.noteWiped(x.views())
 	for _, f := range x.Findings {
 		_, node := diagnose.Locate(f)
-		if s := members.find(memberName(f), node); s != nil && etcd.MarkedStore(f.Marks) == "" {
-			s.note(f)
+		s := members.find(memberName(f), node)
+		if s == nil || etcd.MarkedStore(f.Marks) != "" {
+			continue
 		}
+		s.note(f)
+		// If SSH has reached no node, a firewall or a wrong route is as likely.
+		s.lacksSSH = s.lacksSSH || f.Has(host.NotVisited) && isSilence(f.Gap) && slices.ContainsFunc(x.NodeViews, showsNode)
 	}
 	return members
+}
+
+func showsNode(view *collectors.Snapshot) bool {
+	_, away := host.Nodes.One(view)
+	return away == nil
+}
+
+// isSilence reports whether SSH failed because the machine itself did not react. The gap may be nil.
+func isSilence(gap *collectors.Gap) bool {
+	if gap == nil {
+		return false
+	}
+	says := func(text string) bool { return strings.Contains(gap.Detail, text) }
+	switch gap.Kind {
+	case collectors.GatewayError: // the jump host may only be unable to resolve the name, or not allowed to forward
+		return says("No route to host") || says("Connection timed out")
+	case collectors.NoRoute, collectors.NoReaction: // a banner is awaited only after something has accepted the connection
+		return !says("banner") && !says("jump host: ")
+	}
+	return false
 }
 
 // memberName returns the member that a finding's target names, or "".
@@ -161,6 +188,7 @@ func (x Situation) addPeers(members *roster, view *collectors.Snapshot) {
 		s := members.add(peer.Name, "", routes.Host(peer.Addr))
 		s.answers = s.answers || peer.Failed == ""
 		s.isMissed = s.isMissed || peer.Failed != ""
+		s.hostAnswers = s.hostAnswers || strings.Contains(peer.Failed, "connection refused")
 		s.isAbandoned = s.isAbandoned || s.name == ""
 	}
 }
@@ -188,6 +216,32 @@ func (r *roster) addLocal(view *collectors.Snapshot) {
 	s.lossMeasured = s.lossMeasured || (disks.Etcd != nil && disks.Etcd.Damage != "")
 }
 
+// noteWiped records the members whose nodes have no etcd any more, and nothing in the directory in which another member has its data.
+func (r roster) noteWiped(views []*collectors.Snapshot) {
+	var dataDirs []string
+	for _, view := range views {
+		if disks, _ := host.Storage.One(view); disks.Etcd != nil {
+			dataDirs = append(dataDirs, disks.Etcd.Path)
+		}
+	}
+	for _, view := range views {
+		n, away := host.Nodes.One(view)
+		_, hasManifest := n.Manifest(host.Etcd)
+		isInRecovery := n.Recovery != nil && n.Recovery.Kind != unfinished.None // it moves both aside
+		if away != nil || n.HasEtcd() || hasManifest || isInRecovery {
+			continue
+		}
+		disks, _ := host.Storage.One(view)
+		empty := disks.Reset
+		if disks.Emptied != nil {
+			empty = disks.Emptied.Path
+		}
+		if s := r.find(n.Name); s != nil && empty != "" && slices.Contains(dataDirs, empty) {
+			s.lossMeasured = true
+		}
+	}
+}
+
 // noteRoutes records the machines that answered on any port.
 func (r roster) noteRoutes(view *collectors.Snapshot) {
 	for _, a := range routes.Of(view).Attempts {
@@ -200,7 +254,6 @@ func (r roster) noteRoutes(view *collectors.Snapshot) {
 // note records what a finding about the member or its node shows.
 func (s *sighting) note(f checks.Finding) {
 	if f.Has(host.NotVisited) && f.Gap != nil {
-		s.lacksSSH = slices.Contains([]collectors.Kind{collectors.NoRoute, collectors.NoReaction, collectors.GatewayError}, f.Gap.Kind)
 		s.hostAnswers = s.hostAnswers || f.Gap.Kind == collectors.ConnRefused
 	}
 	o := f.Observation
@@ -252,6 +305,9 @@ func isAboutEtcd(f checks.Finding) bool {
 	return len(programs) == 0 || slices.ContainsFunc(programs, func(p condition.Program) bool { return p == condition.Etcd || p.Embeds() })
 }
 
+// fewestRedundantVoters is the size of the smallest cluster that survives the loss of a member.
+const fewestRedundantVoters = 3
+
 // voters returns the state of each voting member. Those that are only counted are unknown.
 func (x Situation) voters(members roster, e recovery.RunEvidence) (voters []recovery.MemberState) {
 	learners := 0
@@ -274,6 +330,9 @@ func (x Situation) voters(members roster, e recovery.RunEvidence) (voters []reco
 	}
 	if e.Voters == 0 && !e.QuorumLost && count%2 == 0 { // --initial-cluster lacks the members that joined later
 		count++
+	}
+	if x.mayHaveUnlistedPeers(members, e) {
+		count = max(count, fewestRedundantVoters)
 	}
 	return append(voters, make([]recovery.MemberState, count-len(voters))...)
 }
