@@ -91,7 +91,7 @@ func model() []section {
 			row(brokenRoutes, slices.Concat(leaderless, etcdErrors, kinds{c.PeerUnreachable, c.PeerLatencyHigh, c.MemberLagging,
 				c.QuorumLost, c.QuorumFragile}), cluster, "the members cannot reach each other", leadsTo(connection.EtcdPeer), sometimes),
 			row(brokenRoutes, kinds{c.EtcdNoLeader}, cluster, "the voters that it misses run, and the route to them is broken",
-				leadsTo(connection.EtcdPeer), findsNoMajority, onThatRoute),
+				leadsTo(connection.EtcdPeer), onThatRoute),
 			row(brokenRoutes, kinds{c.EtcdUnreachable, storageHangs}, node, "its API server gets no answer from etcd",
 				leadsTo(connection.EtcdPeer, connection.EtcdClient)),
 			row(brokenRoutes, kinds{c.APIThrottling, c.WatchCacheFailing}, node, "its watch cache cannot be filled from etcd",

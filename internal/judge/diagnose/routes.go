@@ -31,8 +31,6 @@ var (
 		}
 		return e.node != "" && e.node == p.source.node
 	}}
-	// findsNoMajority matches a member that blames a lost quorum because it cannot connect to its peers.
-	findsNoMajority = ifEffect(func(_ *topology, _ *prediction, e *observation) bool { return e.ShowsLostQuorum() })
 	// noBackendLeft matches the address that the API servers share, if none of them passes the failing health check.
 	noBackendLeft = ifEffect(func(t *topology, p *prediction, e *observation) bool {
 		passes := slices.ContainsFunc(t.byKind[p.parent], func(o *observation) bool { return o.State == c.Absent })
