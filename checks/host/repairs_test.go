@@ -125,7 +125,8 @@ func TestAnUnstartedVoterIsNoReasonToRestore(t *testing.T) {
 		starts := remedyWith(t, EtcdNoLeader, replies, "--initial-cluster-state=existing").Title != ""
 		// The member may have started without quorum, and then serves no snapshot.
 		ownData := remedyWith(t, EtcdNoLeader, replies, "{restore-survivor-file cp-1}")
-		if ownData.Title == "" || ownData.Then == restores || starts == restores {
+		// It never completes the start of the added member, so that the planner asks for evidence before it offers it.
+		if ownData.Title == "" || ownData.Then || starts == restores {
 			t.Errorf("peer %q: got %+v", name, f.Remedies)
 		}
 	}

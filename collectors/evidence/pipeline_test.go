@@ -247,7 +247,7 @@ func TestDamagedInput(t *testing.T) {
 			"metrics etcd_server_has_leader 0", "skipped in part: line 2: the same metrics start again; only the last scrape is used"}},
 		{"a broken sample", "etcd_server_has_leader 1\na_b{c=\"\n...\nd_e 2\n", []string{
 			"metrics etcd_server_has_leader 1 d_e 2", "skipped in part: line 2: not a valid metric sample"}},
-		{"a long log line", lostLease + long + "\n" + lostLease, []string{
+		{"a long log line", lostLease + " " + long + "\n" + lostLease, []string{
 			"hit le-lost x2", "skipped in part: lines longer than 256 KiB were cut: 1"}},
 		{"a long JSON line", `{"apiVersion":"v1","x":"` + long + `","kind":"Node","metadata":{"name":"a"}}` + "\n" + lostLease,
 			[]string{"Node /a", "hit le-lost x1"}},

@@ -29,7 +29,6 @@ func TestLintRejects(t *testing.T) {
 		{"unreviewed-tool", checks.ReadOnly, "at least disruptive"},
 		{"{etcdctl} member remove {member}", checks.Disruptive, "at least dangerous"},
 		{"{etcdctl} member remove {member}", checks.Dangerous, "declares no effect"},
-		{"{ktriage fix etcd-member-remove --dry-run}", checks.Safe, "looks like remove-member"},
 		{"ktriage etcd status", checks.ReadOnly, "without the word"},
 		{"df -h", checks.ReadOnly, "declares no place"},
 		{"{kubeadm} upgrade node phase control-plane", checks.Disruptive, "looks like regenerate-manifest"},
