@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -356,6 +357,7 @@ func TestPlanFileIsRefusedIfItWasChanged(t *testing.T) {
 // FuzzPlan reads plans that are broken or hostile: also those whose digests and
 // guards someone made fit.
 func FuzzPlan(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(`{"schemaVersion":1,"recipe":"etcd-defrag","steps":[{"action":{"kind":"etcd.defragment"}}]}`))
 	for _, kind := range []Kind{Snapshot, Compact, Defragment, MoveLeader, Disarm, VerifyWrite, OpenHook, RemoveAPIService, PruneEvents, HandOver, "etcd.delete-all"} {
 		f.Add(fmt.Appendf(nil, `{"schemaVersion":1,"recipe":"etcd-defrag","created":"2026-01-02T03:04:05Z","validFor":"1h","options":{"settle":"1s","settleTimeout":"1s","window":"x","rule":"1"},

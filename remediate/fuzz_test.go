@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/checktest"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -16,6 +17,7 @@ import (
 // that it calls done is done again, none is done twice, and what it says of
 // itself is told without a fault of ours.
 func FuzzJournal(f *testing.F) {
+	fuzzseed.Add(f)
 	record := func(event Event, step int, more string) string {
 		return fmt.Sprintf(`{"at":"2026-01-02T03:04:05Z","event":%q,"plan":"x","step":%d%s}`+"\n", event, step, more)
 	}
@@ -56,6 +58,7 @@ func FuzzJournal(f *testing.F) {
 // FuzzRule reads expressions: one that is taken judges every database, or says
 // that the quota is not known, and does so at a bounded cost.
 func FuzzRule(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{edit.DefaultRule, "true", "size / free > 1", "usage > 0.8", "quota == 0", "size", "free - inUse * 9223372036854775807 > 0", "[1,2,3].all(x, [1,2].exists(y, x > y && size > x))", "'a'.matches('(a+)+$')", "size > size ? true : 1/0 > 0", "-size < 0 && !(inUse > 1)"} {
 		f.Add(s, int64(1<<30), int64(1<<29), int64(2<<30))
 	}
@@ -73,6 +76,7 @@ func FuzzRule(f *testing.F) {
 
 // FuzzWindow reads windows: one that is taken has a part of a day left, or none.
 func FuzzWindow(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{"01:00-05:00", "sat,sun 22:00-04:00", "SAT 00:00-23:59", "1:00-2:00", "mon,mon 03:00-02:59", "x", "01:00-01:00", "01:00-05:00-06:00"} {
 		f.Add(s, int64(1_767_000_000))
 	}
@@ -91,6 +95,7 @@ func FuzzWindow(f *testing.F) {
 // FuzzDatedRevisions gives a plan what was seen of revisions, true or not: none is
 // called old that nothing shows to be, and none is taken that is not there.
 func FuzzDatedRevisions(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(`[{"at":"2026-01-02T02:50:05Z","revision":980}]`), int64(600), int64(900), int64(3600), int64(950), int64(900))
 	f.Add([]byte(`[{"at":"2027-01-02T02:50:05Z","revision":980},{"at":"0001-01-01T00:00:00Z","revision":9223372036854775807}]`), int64(300), int64(0), int64(-1), int64(-9), int64(0))
 	f.Add([]byte(`[{"at":"2026-01-02T03:04:05+14:00","revision":-1}]`), int64(1), int64(1), int64(1<<62), int64(1<<62), int64(1))

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const flagzWarning = "Warning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n"
@@ -38,6 +40,7 @@ func TestReadFlagz(t *testing.T) {
 }
 
 func FuzzReadFlagz(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("\nkube-apiserver flagz\n" + flagzWarning + "max-requests-inflight=400\n")
 	f.Add("a flags\nb\nc=\n")
 	f.Fuzz(func(t *testing.T, body string) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestParseHealth(t *testing.T) {
@@ -51,6 +52,7 @@ func TestParseHealth(t *testing.T) {
 }
 
 func FuzzReadyz(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(200, []byte("[+]ping ok\nreadyz check passed\n"))
 	f.Add(500, []byte("[-]etcd failed: reason withheld\nreadyz check failed"))
 	f.Add(503, []byte("<html>\xff"))

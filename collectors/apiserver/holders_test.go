@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const dumpHead = "PriorityLevelName, FlowSchemaName, QueueIndex, RequestIndexInQueue, FlowDistingsher, ArriveTime, InitialSeats, FinalSeats, AdditionalLatency, StartTime, UserName, Verb, APIPath, Namespace, Name, APIVersion, Resource, SubResource\n"
@@ -57,6 +59,7 @@ func TestReadHolders(t *testing.T) {
 }
 
 func FuzzReadHolders(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(dumpHead + dumped("low", "a", "-1", "alice", 10, "list", "/api/v1/pods", "pods")))
 	f.Add([]byte(dumpHead + "exempt, <none>"))
 	f.Add([]byte("FlowSchemaName,PriorityLevelName\na,b\n,\n"))

@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 var (
@@ -314,6 +315,7 @@ func TestALargeReplyIsHeldPacked(t *testing.T) {
 }
 
 func FuzzOpen(f *testing.F) {
+	fuzzseed.Add(f)
 	var buf bytes.Buffer
 	rec := capture.NewRecorder(&buf)
 	collectors.Collect(context.Background(), capture.NewScript(start, time.Second, txtar.Parse([]byte(script))), start, time.Second, collectors.Options{Recorder: rec}, facts()...)

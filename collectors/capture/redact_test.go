@@ -14,6 +14,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/redact"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // aKey is a private key as PEM, and the parts of it that nobody may see.
@@ -144,6 +145,7 @@ func TestARecordingHoldsNoKey(t *testing.T) {
 }
 
 func FuzzWithoutKeys(f *testing.F) {
+	fuzzseed.Add(f)
 	key, _ := aKey(f)
 	f.Add([]byte(key))
 	f.Add([]byte(`{"a":"` + base64.StdEncoding.EncodeToString([]byte("x"+key)) + `"}`))

@@ -3,6 +3,8 @@ package certificates
 import (
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestBundlesThatCannotBeRead(t *testing.T) {
@@ -20,6 +22,7 @@ func TestBundlesThatCannotBeRead(t *testing.T) {
 }
 
 func FuzzReadBundle(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if x := ReadBundle(b); x.Broken != "" && x.Certs > 0 {

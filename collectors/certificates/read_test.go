@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // at is when the tests' certificates are valid, for an hour before and after.
@@ -139,6 +140,7 @@ func answered(body string) (a collectors.Answered) {
 }
 
 func FuzzReadChain(f *testing.F) {
+	fuzzseed.Add(f)
 	ca := issue(f, nil, "ca")
 	leaf := issue(f, &ca, "leaf", "a")
 	f.Add(string(leaf.pem()) + string(ca.pem()))

@@ -6,6 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestParseFlags(t *testing.T) {
@@ -116,6 +118,7 @@ func TestNewInstance(t *testing.T) {
 }
 
 func FuzzParseRelease(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("v1.37.2")
 	f.Add("v1.33.1+k3s1")
 	f.Add("v1.27.3-gke.100")

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/model/activity"
 )
 
@@ -50,6 +51,7 @@ func TestTimesThatWentBy(t *testing.T) {
 }
 
 func FuzzParseCron(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("*/5 1-3,mon * jan ?")
 	f.Add("@every 1s")
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)

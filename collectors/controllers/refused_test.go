@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestWhoRefuses(t *testing.T) {
@@ -68,6 +69,7 @@ func TestRefusalsAreBounded(t *testing.T) {
 }
 
 func FuzzClassify(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`failed calling webhook "x"`)
 	f.Fuzz(func(_ *testing.T, s string) { Classify(s); collectors.Quotation(s) })
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func answered(body string) []collectors.Answered {
@@ -101,6 +102,7 @@ func TestCompactorTurn(t *testing.T) {
 // FuzzParse holds the readers of replies against whatever a thing on etcd's
 // port may say: none may panic, and nothing but a reply may pass for one.
 func FuzzParse(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{
 		`{"header":{"cluster_id":7,"member_id":1,"raft_term":5},"members":[{"ID":1,"name":"cp-1","peerURLs":["https://[::1]:2380"],"clientURLs":[""]}]}`,
 		`{"header":{"member_id":"1"},"version":"3.6.8","dbSize":-1,"errors":["memberID:1 alarm:NOSPACE"]}`,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const (
@@ -205,6 +206,7 @@ func TestBrokenFilesAreNamedAndLeftOut(t *testing.T) {
 
 // FuzzNew reads any bytes as any two files and asks for all that facts ask.
 func FuzzNew(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{
 		etcdBody, schedBody, etcdPod, "apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: Node\n  metadata: {name: a}\n",
 		"NAMESPACE  NAME  READY  STATUS  RESTARTS  AGE\na          b     0/1    Pending  0         73m\n",

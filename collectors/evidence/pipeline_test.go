@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const (
@@ -304,6 +306,7 @@ func TestACutLogIsMarkedTruncated(t *testing.T) {
 
 // FuzzText fails on a panic, which New reports as a bug rather than passing it on.
 func FuzzText(f *testing.F) {
+	fuzzseed.Add(f)
 	for i, c := range contents {
 		layer := layers[i%len(layers)]
 		f.Add(c.text)

@@ -8,12 +8,14 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 )
 
 // FuzzKernelTexts reads any text as each of those that the kernel gives: other
 // programs choose their names, their arguments and where they are mounted.
 func FuzzKernelTexts(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{
 		"22 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n23 22 0:5 / /a\\040b ro - tmpfs tmpfs rw",
 		"1 (a) b) (c) S 1 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 5 0 0", "etcd\x00--name\x00a", "4:memory:/a\n0::/b", "0::/kubepods/x",
@@ -67,6 +69,7 @@ func FuzzKernelTexts(f *testing.F) {
 
 // FuzzRuntimeReplies reads any bytes as what a container runtime answers.
 func FuzzRuntimeReplies(f *testing.F) {
+	fuzzseed.Add(f)
 	c := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), "id")
 	c = protowire.AppendVarint(protowire.AppendTag(c, 6, protowire.VarintType), 2)
 	f.Add(protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), c))
@@ -91,6 +94,7 @@ func FuzzRuntimeReplies(f *testing.F) {
 
 // FuzzParseEtcdConfig reads what lies on a node, which anybody may have written.
 func FuzzParseEtcdConfig(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("data-dir: /srv/data\nname: a\nclient-transport-security: {client-cert-auth: true, cert-file: /a}\npeer-transport-security:\n  cert-file: /b\nheartbeat-interval: 500\nlog-outputs: [stderr]\n"))
 	f.Add([]byte("{}"))
 	f.Add([]byte("peer-transport-security: 7"))

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestMembers(t *testing.T) {
@@ -20,6 +22,7 @@ func TestMembers(t *testing.T) {
 }
 
 func FuzzMembers(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(`[{"peerURLs":["https://10.0.0.1:2380"],"name":"cp-1"}]`))
 	f.Fuzz(func(_ *testing.T, b []byte) { _, _ = ParseMembers(b) })
 }

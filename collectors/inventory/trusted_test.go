@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func answer(status int, body string) []collectors.Answered {
@@ -40,6 +41,7 @@ func TestWhatHoldsNoKeysIsAGap(t *testing.T) {
 }
 
 func FuzzTrusted(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`{"data":{"client-ca-file":"-----BEGIN CERTIFICATE-----\nTUlJQg==\n-----END CERTIFICATE-----\n","requestheader-allowed-names":"[\"x\"]"}}`)
 	f.Add("null")
 	f.Fuzz(func(t *testing.T, body string) {
@@ -51,6 +53,7 @@ func FuzzTrusted(f *testing.F) {
 }
 
 func FuzzSigningKeys(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`{"keys":[{"kid":"a"}]}`)
 	f.Fuzz(func(t *testing.T, body string) {
 		got, err := SigningKeys.Read(answer(200, body))
@@ -61,6 +64,7 @@ func FuzzSigningKeys(f *testing.F) {
 }
 
 func FuzzFiles(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`{"files":[{"path":"/etc/kubernetes/pki/ca.crt","cert":{"subject":"CN=x"}}],"unread":["y"]}`)
 	f.Fuzz(func(_ *testing.T, body string) { Files.Read(answer(200, body)) })
 }

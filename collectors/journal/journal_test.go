@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // stored are journals that systemd 252 wrote, with lines of several units: one
@@ -111,6 +113,7 @@ func TestLZ4(t *testing.T) {
 
 // FuzzLast damages journals: whatever they hold, they are read in bounds.
 func FuzzLast(f *testing.F) {
+	fuzzseed.Add(f)
 	files := stored(f)
 	f.Add(uint32(0), []byte("LPKSHHRH"))
 	f.Add(uint32(120), []byte{0xff, 0xff, 0xff, 0xff})

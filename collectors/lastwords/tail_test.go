@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestTheLastWordsOfAService(t *testing.T) {
@@ -63,6 +65,7 @@ func TestEnd(t *testing.T) {
 
 // FuzzTail reads any bytes as the end of a log.
 func FuzzTail(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("2026-01-02T03:04:05.000000Z stderr F Error: unknown flag: --x\nF0102 03:04:05.000000       1 run.go:74] x"))
 	f.Add([]byte(`{"level":"fatal","msg":"a","error":"bind: address already in use"}`))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -3,6 +3,8 @@ package leases
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestDenied(t *testing.T) {
@@ -27,6 +29,7 @@ func TestDenied(t *testing.T) {
 }
 
 func FuzzDenied(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(`{"spec":{"user":"u","resourceAttributes":{"verb":"create","resource":"pods"}},"status":{"allowed":false,"evaluationError":"x"}}`))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		words, _, why, err := denied(body)

@@ -7,6 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func homes(nodes []string, pods map[string]bool) Homes {
@@ -55,6 +57,7 @@ func TestWhetherAHolderExists(t *testing.T) {
 }
 
 func FuzzHomes(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("op-7f8b9c6d5-qqqqq_f6bce214-9968", "op-5d4c9b7c6d-x2x7z", "cp-1")
 	f.Add("_", "", "")
 	f.Fuzz(func(t *testing.T, holder, pod, node string) {

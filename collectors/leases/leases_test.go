@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 var at = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -115,6 +116,7 @@ func TestFailingChecksAreNamed(t *testing.T) {
 }
 
 func FuzzFailing(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("[+]ping ok\n[-]leaderElection failed: reason withheld\n")
 	f.Fuzz(func(t *testing.T, body string) {
 		if got := failing(body); len(got) > maxFailing {

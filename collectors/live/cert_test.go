@@ -4,6 +4,8 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func tokenOf(claims string) string {
@@ -24,6 +26,7 @@ func TestTokenEnd(t *testing.T) {
 // FuzzTokenEnd: a token is the user's, and what it says goes into what is told of
 // the kubeconfig, which must stay JSON.
 func FuzzTokenEnd(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(tokenOf(`{"exp":1700000000}`))
 	f.Add(tokenOf(`{"exp":253402300800}`))
 	f.Fuzz(func(t *testing.T, token string) {

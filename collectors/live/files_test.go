@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // onDisk is what config:/pki says, with the text that a recording would keep.
@@ -143,6 +144,7 @@ func TestWhatMayNotBeReadIsSaid(t *testing.T) {
 
 // FuzzClientCertOf holds that nothing but certificates is taken out of a kubeconfig.
 func FuzzClientCertOf(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("users:\n- user: {client-certificate-data: QUJD, client-key-data: QUJD}\n"))
 	f.Add([]byte("users: [null, {user: null}]"))
 	f.Add([]byte("users: {"))

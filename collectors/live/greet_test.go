@@ -17,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	certs "github.com/ktriage/ktriage/collectors/certificates"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // greeted is the certificates that a reply to a Greet holds.
@@ -285,6 +286,7 @@ func TestGreetOfAPod(t *testing.T) {
 // FuzzGreet holds that whatever answers a Greet in place of TLS, the outcome is
 // certificates or a gap.
 func FuzzGreet(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("HTTP/1.0 400 Bad Request\r\n\r\n"))
 	f.Add([]byte{0x15, 3, 3, 0, 2, 2, 40})                            // an alert
 	f.Add([]byte{0x16, 3, 3, 0, 4, 2, 0, 0, 0, 0x16, 3, 3, 0, 1, 11}) // a hello without content

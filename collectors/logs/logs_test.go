@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -82,6 +83,7 @@ func TestTheYearComesFromTheTextOrFromWhenTheLogWasRead(t *testing.T) {
 }
 
 func FuzzReader(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range interpret.Checks() {
 		for _, e := range c.Entries[0].Yes {
 			f.Add([]byte(e))

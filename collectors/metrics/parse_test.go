@@ -14,6 +14,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestBrokenBodiesAreErrors(t *testing.T) {
@@ -181,6 +183,7 @@ func TestCovers(t *testing.T) {
 // FuzzParse holds the reader against expfmt: of what both read, the values of
 // every sample name must add up to the same.
 func FuzzParse(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(body))
 	f.Add([]byte("a{b=\"c\",} 1e3\n"))
 	f.Add([]byte("a { b = \"c\" } +Inf 12\n"))

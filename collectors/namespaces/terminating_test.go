@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestWhatHoldsANamespace(t *testing.T) {
@@ -53,6 +54,7 @@ func TestFewNamespacesAreKept(t *testing.T) {
 }
 
 func FuzzMessages(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("Some content in the namespace has finalizers remaining: a.b/c in 1 resource instances")
 	f.Fuzz(func(_ *testing.T, s string) { finalizers(s); groupVersions(s); collectors.Quotation(s) })
 }

@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func pods(t testing.TB) Kind {
@@ -227,6 +229,7 @@ func TestForPath(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(false, []byte(`{"kind":"PodList","items":[{"metadata":{"name":"a"}}]}`))
 	f.Add(true, []byte(protobuf(f, "PodList", podList())))
 	f.Fuzz(func(t *testing.T, proto bool, b []byte) {

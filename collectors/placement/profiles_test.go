@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
@@ -58,6 +59,7 @@ func TestReadConfigz(t *testing.T) {
 
 // FuzzReadConfigz looks for bytes that break the reader.
 func FuzzReadConfigz(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(of1_37))
 	f.Add([]byte(of1_22))
 	f.Fuzz(func(t *testing.T, body []byte) {

@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestParseMessage(t *testing.T) {
@@ -197,6 +199,7 @@ func TestWhatAMessageSaysOfPreemption(t *testing.T) {
 }
 
 func FuzzParseMessage(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("0/5 nodes are available: 3 Insufficient cpu, 2 node(s) had taint {a: b}, that the pod didn't tolerate. preemption: x")
 	f.Add("0/ nodes are available:, , 1 , 2")
 	f.Add("0/1 nodes are available: preemption: 0/1 nodes are available: preemption: ")

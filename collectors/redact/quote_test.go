@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const (
@@ -148,6 +150,7 @@ func TestADocumentKeepsItsSyntaxAndItsIDs(t *testing.T) {
 }
 
 func FuzzQuote(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{`secret data:{"a":"b\"c",d:[]byte{1}}`, "stringData:\n  a: 'b'\n  c: d\\", `--from-literal="a=b"`, `%3D\u0026 C:\q7ZxKp2vB9wTj4Hn8Rm3==`, "Secret data=map[a:[1] b:c]"} {
 		f.Add(s)
 	}

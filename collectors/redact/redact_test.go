@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestWhatIsReplacedAndWhatIsNot(t *testing.T) {
@@ -79,6 +81,7 @@ func TestTheManifestHoldsNoValue(t *testing.T) {
 // FuzzBytes holds that JSON stays JSON, that nothing is replaced twice, and that
 // what is replaced is gone.
 func FuzzBytes(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{`"a\u0026b@c.de"`, `"\\\\x@y.zz"`, "password=abcd", "https://a:b@c/", "8.8.8.8", "Bearer abcdefghijklmnopqrst", "::", "eyJabcdefgh.eyJabcdefgh.",
 		"pA\u017f\u017fwd=000\x00", "TOKEN=abcdef.0123456789abcdef", `password="a\"b" x`, "--token\x00a", "a:b@tcp(", "API\u212aEY=abcd", "AKIAABCDEFGHIJKLMNOP", "secret-access-key=abcd", "ACCESS_TOKEN=abcd"} {
 		f.Add(s)

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestWhatMeansNothingIsAnErrorWithItsLine(t *testing.T) {
@@ -142,6 +143,7 @@ contexts:
 // FuzzParse holds that whatever a file holds, it is read or refused with a place,
 // and that what is read can be held against checks.
 func FuzzParse(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("window: 10s\nsuppressions:\n- {check: a, reason: b, expires: never}\n"))
 	f.Add([]byte("checks:\n  etcd-db: {enabled: false, thresholds: {warn: 60%}}\ncontexts: {a: {etcd: {endpoints: [x]}}}\n"))
 	f.Add([]byte("? [a]\n: b\n"))

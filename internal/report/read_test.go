@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
@@ -57,6 +58,7 @@ func TestReadTakesBothForms(t *testing.T) {
 // FuzzRead renders what is read in every form: a report is a file that anybody
 // may have made.
 func FuzzRead(f *testing.F) {
+	fuzzseed.Add(f)
 	var b bytes.Buffer
 	if err := render.JSON(&b, reporttest.Sample()); err != nil {
 		f.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -45,6 +46,7 @@ func TestSights(t *testing.T) {
 }
 
 func FuzzSights(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("{\"at\":\"2026-01-02T03:04:05Z\",\"revision\":5}\n"))
 	f.Add([]byte("{}\n\xff\n{\"at\":0}"))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -66,6 +68,7 @@ func FuzzSights(f *testing.F) {
 // FuzzReadSights reads revisions from a file that is broken: what it takes has a
 // revision and a time.
 func FuzzReadSights(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte("{\"at\":\"2026-01-02T03:04:05Z\",\"revision\":5}\n{\"revision\":-1}\ncut o"))
 	f.Add([]byte("{\"at\":\n\x00{}\n{\"at\":\"9999-12-31T23:59:59+23:59\",\"revision\":9223372036854775807}"))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // A shelf answers as Prometheus would that scrapes one etcd member.
@@ -281,6 +282,7 @@ func TestErrorsInPlainWords(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add([]byte(`{"status":"success","data":{"resultType":"vector","result":[{"metric":{"__name__":"a","b":"c\nd"},"value":[1.5,"2"]}]}}`))
 	f.Add([]byte(`{"status":"success","data":{"resultType":"vector","result":[{"metric":null,"value":[null,7]}]}}`))
 	f.Fuzz(func(t *testing.T, text []byte) {

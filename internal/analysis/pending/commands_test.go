@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
@@ -191,6 +192,7 @@ func TestAdviceFromAMessage(t *testing.T) {
 }
 
 func FuzzRefusals(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`exceeded quota: a, requested: pods=1, used: pods=2, limited: pods=2`)
 	f.Add(`maximum cpu usage per Container is 1, but limit is 2`)
 	f.Add(`minimum memory usage per Pod is 1Gi.  No request is specified`)

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/internal/config"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -280,6 +281,7 @@ func TestARecordingThatWasCutDoesNotTellZero(t *testing.T) {
 // FuzzCompile holds that whatever rules a file holds, they are refused with a
 // place, or judge every target, and with one line.
 func FuzzCompile(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, rule := range []string{
 		"  fact: etcd.disk\n  value: value.size\n  unit: bytes\n  warn-above: 2GiB\n",
 		"  fact: etcd.disk\n  critical-when: value.names.exists(n, n.startsWith('x'))\n  summary: listed(value.names)\n",

@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 // broken answers some requests with a body of its own, and the rest as the model
@@ -41,6 +42,7 @@ func (b broken) Fetch(ctx context.Context, q collectors.Request) (*collectors.Re
 // FuzzReplies holds that whatever a cluster answers, no reader of an answer and
 // no check falls over it. It reaches every fact that asks something.
 func FuzzReplies(f *testing.F) {
+	fuzzseed.Add(f)
 	for n, body := range []string{
 		"", "null", "[]", "{}", `"x"`, "<html>", "\x00\xff", `{"data":null}`, `{"data":{"requestheader-allowed-names":"["}}`, `{"keys":null}`, `{"keys":[{"kid":""}]}`,
 		`{"gitVersion":""}`, `{"major":"1","minor":"x+","gitVersion":"v1"}`, `{"kind":"List","items":[null,{}]}`, `{"kind":"PodList","items":[{"spec":{"containers":[{}]}}]}`,

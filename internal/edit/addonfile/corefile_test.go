@@ -9,6 +9,7 @@ import (
 
 	"github.com/coredns/caddy/caddyfile"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
@@ -28,6 +29,7 @@ const quoted = `.:53 {
 var corefiles = []string{corefile, quoted, strings.ReplaceAll(quoted, "\n", "\r\n"), ".:53\n{\n    loop#x\n    errors\n}\n"}
 
 func FuzzTokensAreThoseOfCoreDNS(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, text := range append(corefiles, "\ufeffa#b c", `a "" "b"c "d\\" "e\`, "a\rb #c\r\nd") {
 		f.Add(text)
 	}

@@ -2,9 +2,12 @@ package field
 
 import (
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func FuzzCut(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(`spec.containers[name=web].args[0]=--a=b`)
 	f.Add(`metadata.labels["a.b/c"]=d`)
 	f.Fuzz(func(t *testing.T, assignment string) {

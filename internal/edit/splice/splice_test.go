@@ -12,6 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	kubeyaml "sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 var layouts = []string{
@@ -138,6 +140,7 @@ func TestNaNIsNamed(t *testing.T) {
 }
 
 func FuzzRewrite(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range unusualLayouts {
 		f.Add(c.src, uint64(1))
 	}

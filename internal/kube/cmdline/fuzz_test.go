@@ -3,9 +3,12 @@ package cmdline
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func FuzzParse(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("kube-apiserver\n--a_b=1\n-c\n2\n--feature-gates=A=true\n--d")
 	f.Add("/bin/sh\n-c\nexec etcd --name='a' --b c")
 	f.Fuzz(func(t *testing.T, lines string) {

@@ -3,6 +3,8 @@ package etcdkey
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestGroupOf(t *testing.T) {
@@ -39,6 +41,7 @@ func TestGroupOf(t *testing.T) {
 // FuzzGroupOf holds what the scan rests on: a key is within its group, and
 // before its end.
 func FuzzGroupOf(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("/registry/pods/shop/cart", "", 1)
 	f.Add("/registry/a.b/c/d/e", "/registry/", 2)
 	f.Add("a/\xff/b", "a/", 2)

@@ -3,9 +3,12 @@ package sshnode
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func FuzzDestination(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("ssh://ops@cp-1.example.org:2222")
 	f.Add("[2001:db8::1]")
 	f.Fuzz(func(t *testing.T, host string) {

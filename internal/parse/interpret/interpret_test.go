@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const header = "E0102 03:04:05.000000       1 a.go:1] "
@@ -189,6 +190,7 @@ func BenchmarkPrefilter(b *testing.B) {
 }
 
 func FuzzMessage(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range Checks() {
 		f.Add(c.Entries[0].Yes[0])
 	}

@@ -5,6 +5,8 @@ import (
 	"regexp/syntax"
 	"slices"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestEveryPatternAgreesWithRegexpOnTheExamples(t *testing.T) {
@@ -36,6 +38,7 @@ func TestEveryPatternAgreesWithRegexpOnTheExamples(t *testing.T) {
 }
 
 func FuzzMatcherAgreesWithRegexp(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range [][2]string{
 		{`a(b|bc)(c?)d`, "xabcd"}, {`(\S+ )?x(.*?)y$`, "a x1y2y"}, {`\bab\b`, "cab ab"}, {`^a|b`, "ca"}, {`(a*)*b`, "aaab"}, {`(?:(a)|b)+`, "ab"},
 		{`"(\w{2,3})"`, `"a" "abc"`}, {`a.c`, "aüc"}, {`\Bx`, "üx"}, {`(x+x+)+y`, "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"}, {`[aA]b`, "Ab"}, {`a*`, ""},

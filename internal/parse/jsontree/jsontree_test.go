@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 type Embedded struct{ Name, Inner string }
@@ -29,6 +31,7 @@ type sample struct {
 }
 
 func FuzzAgreesWithEncodingJSON(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, s := range []string{
 		`{"name":"a\n\u00fc…","INNER":"b","n":12,"on":false,"data":"aGk=","at":"2026-01-02T03:04:05Z","any":[1.5e3],"map":{"k":["v"],"e":[]},"more":[{"n":-1},null]}`,
 		`{"n":300,"name":1,"inner":"still read"}`, `{"on":null,"more":{}}`, "\n    [1 ,\t2]\r\n", `{"a":01}`, `{"a":"\x"}`, `{"a":tru`, `[1,]`, `{"a" 1}`, `{} x`, `"` + "\xff" + `"`, ``,

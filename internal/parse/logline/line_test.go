@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 const (
@@ -158,6 +160,7 @@ func TestCommonLinesDoNotAllocate(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
+	fuzzseed.Add(f)
 	for i, e := range envelopes {
 		f.Add(wrap(e.form, formats[i%len(formats)].line))
 	}

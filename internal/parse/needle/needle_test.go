@@ -3,9 +3,12 @@ package needle
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func FuzzIndex(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range [][2]string{{"took 1s", "took"}, {"k to k took", "took"}, {"too", "took"}, {"kkkk", "ak"}, {"xxak", "aka"}, {"", "a"}, {"aZaZb", "aZb"}} {
 		f.Add(c[0], c[1])
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -113,6 +114,7 @@ func TestPrompts(t *testing.T) {
 
 // FuzzScanner checks that the result does not depend on how the input is buffered.
 func FuzzScanner(f *testing.F) {
+	fuzzseed.Add(f)
 	for _, c := range cases {
 		f.Add(c.text)
 	}

@@ -3,9 +3,12 @@ package systemd
 import (
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func FuzzUnit(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("[Unit]\nRequires=a.service\n[Service]\nEnvironment=\"A=1 2\" B=%H\nEnvironmentFile=-/env\nExecStart=-/bin/etcd $A \\\n --name=${B}\n", "[Service]\nExecStart=\nExecStart=@/bin/x y", "C='3'\n")
 	f.Fuzz(func(t *testing.T, unit, dropIn, environment string) {
 		u := ParseUnit("etcd.service", File{"/unit", unit}, File{"/drop-in", dropIn})
@@ -26,6 +29,7 @@ func FuzzUnit(f *testing.F) {
 }
 
 func FuzzJournal(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("Started etcd.service - etcd.\nbad flag\netcd.service: Main process exited, code=exited, status=1/FAILURE\nStopped etcd.service - etcd.")
 	f.Fuzz(func(t *testing.T, journal string) {
 		for _, line := range LastAttempt("etcd.service", strings.Split(journal, "\n")).Output {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func parsed(t *testing.T, j []byte) (v any) {
@@ -45,6 +47,7 @@ func TestKubectlStyleNeedsNoGeneralParser(t *testing.T) {
 }
 
 func FuzzBlockAgreesWithGeneralParser(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(string(printed(f)))
 	for _, s := range []string{
 		"a: 1\na: 2\n", "b: 1\na:\n  - x\n  - y: 1\n    z:\n", "a: b # c\n", "a: b\n  c\n\n  d\n", "a: b: c\n", "a: 010\n", "a: 1_0\n", "a: 0x1f\n", "a: 1.5\n",

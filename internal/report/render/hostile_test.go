@@ -20,6 +20,7 @@ import (
 	goldhtml "github.com/yuin/goldmark/v2/renderer/html"
 	"golang.org/x/net/html"
 
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/reporttest"
@@ -100,6 +101,7 @@ func TestHostileTextIsHarmlessInEveryForm(t *testing.T) {
 }
 
 func FuzzForms(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add(reporttest.Attacks)
 	f.Add("x")
 	f.Add("]]>&#0;")

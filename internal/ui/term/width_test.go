@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ktriage/ktriage/internal/dev/fuzzseed"
 )
 
 func TestWideAndCombiningCharacters(t *testing.T) {
@@ -23,6 +25,7 @@ func TestWideAndCombiningCharacters(t *testing.T) {
 
 // FuzzFit checks that no cleaned text gets a control code to the terminal.
 func FuzzFit(f *testing.F) {
+	fuzzseed.Add(f)
 	f.Add("\x1b]0;title\x07 \x1b[2J\x1b[31mred \u202e 界 e\u0301", uint8(10))
 	f.Fuzz(func(t *testing.T, text string, columns uint8) {
 		if got := Fit(Clean(text), int(columns)); strings.ContainsFunc(got, unicode.IsControl) || Columns(got) > int(columns) {

@@ -35,7 +35,7 @@ func run(ctx context.Context) error {
 	each := flag.Duration("for", 10*time.Minute, "how long each target runs in all")
 	jobs := flag.Int("jobs", runtime.NumCPU(), "how many run side by side, each on one worker")
 	path := flag.String("book", "fuzzed.tsv", "where it is noted how long each has run; empty: nowhere")
-	keep := flag.Int("keep", 0, "how many inputs that reached something new are kept below testdata/fuzz, for each target that is done")
+	keep := flag.Int("keep", 0, "how many inputs that reached something new are kept below testdata/seeds, for each target that is done")
 	flag.Parse()
 	all, err := targets("..")
 	if err != nil {

@@ -1,11 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -84,7 +84,7 @@ func TestKeep(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 100 {
-		if err := os.WriteFile(filepath.Join(from, fmt.Sprintf("%03d", i)), bytes.Repeat([]byte("x"), i*50), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(from, fmt.Sprintf("%03d", i)), fmt.Appendf(nil, "go test fuzz v1\nint(%03d)\nstring(%q)\n", i, strings.Repeat("x", i*50)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -93,15 +93,16 @@ func TestKeep(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	kept, err := os.ReadDir(filepath.Join(x.dir, "testdata", "fuzz", x.name))
+	kept, err := os.ReadFile(filepath.Join(x.dir, "testdata", "seeds", x.name+".txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var names []string
-	for _, k := range kept {
-		names = append(names, k.Name())
+	for line := range strings.Lines(string(kept)) {
+		number, _, _ := strings.Cut(line, "\tstring(")
+		names = append(names, number)
 	}
-	if want := []string{"000", "020", "041", "061"}; !slices.Equal(names, want) {
+	if want := []string{"int(000)", "int(020)", "int(041)", "int(061)"}; !slices.Equal(names, want) {
 		t.Errorf("kept %q, want %q", names, want)
 	}
 }

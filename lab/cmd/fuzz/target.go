@@ -153,35 +153,36 @@ func (t target) keep(cache string, most int) error {
 	if err != nil {
 		return err
 	}
-	to := filepath.Join(t.dir, "testdata", "fuzz", t.name)
-	if err := os.MkdirAll(to, 0o755); err != nil {
+	path := filepath.Join(t.dir, "testdata", "seeds", t.name+".txt")
+	packed, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	kept, err := os.ReadDir(to)
-	if err != nil {
-		return err
-	}
-	type input struct {
-		name string
-		text []byte
-	}
-	var inputs []input
+	kept := slices.Collect(strings.Lines(string(packed)))
+	var inputs []string
 	for _, f := range found {
 		text, err := os.ReadFile(filepath.Join(from, f.Name()))
 		if err != nil {
 			return err
 		}
-		if len(text) <= 4096 && !slices.ContainsFunc(kept, func(k fs.DirEntry) bool { return k.Name() == f.Name() }) {
-			inputs = append(inputs, input{f.Name(), text})
+		if line := seedLine(string(text)); len(text) <= 4096 && !slices.Contains(kept, line) {
+			inputs = append(inputs, line)
 		}
 	}
-	slices.SortStableFunc(inputs, func(a, b input) int { return cmp.Compare(len(a.text), len(b.text)) })
+	slices.SortStableFunc(inputs, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
 	room := min(len(inputs), max(0, most-len(kept)))
 	for i := range room {
-		in := inputs[i*len(inputs)/room]
-		if err := os.WriteFile(filepath.Join(to, in.name), in.text, 0o644); err != nil {
-			return err
-		}
+		kept = append(kept, inputs[i*len(inputs)/room])
 	}
-	return nil
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	slices.Sort(kept)
+	return os.WriteFile(path, []byte(strings.Join(kept, "")), 0o644)
+}
+
+// seedLine turns a file of go test's corpus into a line for internal/dev/fuzzseed.
+func seedLine(file string) string {
+	values := strings.TrimSpace(strings.TrimPrefix(file, "go test fuzz v1\n"))
+	return strings.ReplaceAll(values, "\n", "\t") + "\n"
 }
