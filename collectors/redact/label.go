@@ -1,6 +1,9 @@
 package redact
 
-import "strings"
+import (
+	"strings"
+	"sync"
+)
 
 // A label is what a word says about the value after it.
 type label int
@@ -15,7 +18,7 @@ const (
 )
 
 // labels has single words, and pairs whose second word would mean something else alone.
-var labels = func() map[string]label {
+var labels = sync.OnceValue(func() map[string]label {
 	byWord := map[string]label{}
 	for l, words := range map[label]string{
 		credentialLabel: `apikey auth authorization bearer cookie cred credential hmac key license login otp pass passcode passphrase passwd
@@ -43,7 +46,7 @@ var labels = func() map[string]label {
 		}
 	}
 	return byWord
-}()
+})
 
 // labelOf returns the label that a piece ends with, as podName does, and whether it is a plural. The piece before may qualify it.
 func labelOf(before, text string) (l label, isPlural bool) {
@@ -58,11 +61,11 @@ func labelOf(before, text string) (l label, isPlural bool) {
 		rest = before
 	}
 	_, qualifier := cutLastWord(rest)
-	if l := labels[qualifier+"+"+word]; l != noLabel {
+	if l := labels()[qualifier+"+"+word]; l != noLabel {
 		return l, false
 	}
 	singular, isPlural := strings.CutSuffix(word, "s")
-	if l := labels[word]; l != noLabel {
+	if l := labels()[word]; l != noLabel {
 		return l, false
 	}
 	if stem, ok := strings.CutSuffix(word, "ies"); ok {
@@ -70,7 +73,7 @@ func labelOf(before, text string) (l label, isPlural bool) {
 	} else if strings.HasSuffix(word, "sses") {
 		singular = strings.TrimSuffix(word, "es")
 	}
-	return labels[singular], isPlural
+	return labels()[singular], isPlural
 }
 
 // cutLastWord returns the last word of an identifier in lower case, and what precedes it. It splits camel case.

@@ -20,7 +20,7 @@ func isPlaceholder(v string) bool {
 	v = strings.ReplaceAll(strings.ReplaceAll(v, `\u003c`, "<"), `\u003e`, ">")
 	inner := strings.Trim(v, "<>[](){}")
 	switch {
-	case hasPrefixFold(inner, "redacted"), strings.Trim(v, "*x.…") == "":
+	case hasPrefixFold(inner, "redacted"), strings.HasPrefix(v, "(hidden"), strings.Trim(v, "*x.…") == "":
 		return true
 	case v[0] == '$':
 		return all(v[1:], isVariable) || v[1] == '(' || v[1] == '{'

@@ -13,7 +13,7 @@
 //   - A harmless flag, label or object in a capture changes neither the first problem nor the command that repairs it.
 //   - Everyday trouble, such as a Pending pod or a dead webhook that fails open, changes neither the first problem of an
 //     incident of the control plane nor its plan. testdata/background has the objects of each trouble.
-//   - With a later, healthy capture, the problem is listed as gone.
+//   - With a later, healthy capture, the problem is listed as gone, or as unseen if that is of another cluster.
 //   - Scrambled wording and misleading object names change no cause, confidence, order or step.
 //
 // A generator states the preconditions of its change, and -v counts the inputs that do not meet them. For example, a rare

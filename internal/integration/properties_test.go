@@ -18,6 +18,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/cli"
 	"github.com/ktriage/ktriage/internal/dev/tier"
+	"github.com/ktriage/ktriage/internal/report"
 )
 
 var (
@@ -151,6 +152,7 @@ func seeded(name string) *rand.Rand {
 // A diagnosis is the part of a report that the properties are about.
 type diagnosis struct {
 	StartedAt       time.Time
+	Cluster         report.ClusterRef
 	Problems, Ended []reported
 	Changes         struct {
 		Changes []struct{ Kind, Check string }
@@ -242,15 +244,20 @@ func firstEnded(was, got diagnosis) error {
 }
 
 // firstGone requires that the comparison of two captures lists the first problem as gone.
+// A capture of another lab cannot end it, and leaves it unseen.
 func firstGone(was, got diagnosis) error {
 	first := was.first()
 	if len(got.Problems) > 0 || got.exit == cli.ExitWarning || got.exit == cli.ExitCritical {
 		return fmt.Errorf("exit code %d on a later, healthy capture\nwas: %s\nnow: %s", got.exit, first, got.first())
 	}
+	want := "gone"
+	if was.Cluster.IsOther(got.Cluster) {
+		want = "unseen"
+	}
 	for _, c := range got.Changes.Changes {
-		if c.Check == first.Check && c.Kind == "gone" {
+		if c.Check == first.Check && c.Kind == want {
 			return nil
 		}
 	}
-	return fmt.Errorf("the problem is not listed as gone\nwas: %s\nnow: %v", first, got.Changes.Changes)
+	return fmt.Errorf("the problem is not listed as %s\nwas: %s\nnow: %v", want, first, got.Changes.Changes)
 }

@@ -80,6 +80,9 @@ func known(name string) c.Program {
 	return ""
 }
 
+// Segments returns the parts of a target's name, such as a namespace and a pod.
+func Segments(t collectors.Target) []string { return strings.Split(t.Name, "/") }
+
 // Base returns the last element of the name: that of the pod, for a pod.
 func (id ID) Base() string { return path.Base(id.Name) }
 

@@ -49,7 +49,7 @@ var rules = []struct {
 		`kubeadm (certs check-expiration|token list|config images list)`,
 		`talosctl (logs|containers|processes|etcd status|etcd alarm list)`, `minikube logs --problems`, `aws logs tail`, `gcloud logging read`, `az monitor log-analytics query`,
 	)},
-	{checks.ReadOnly, lazyregexp.New(`^talosctl service \S+ $`)},
+	{checks.ReadOnly, lazyregexp.New(`^(talosctl service \S+|hostname) $`)},
 }
 
 // leastRisk classifies a call by the program that it finally runs.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/entity"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -59,7 +60,7 @@ var objectSegments = map[collectors.Component]int{
 // targetNames shortens a target to its names of objects.
 func targetNames(t collectors.Target, subject condition.Ref) collectors.Target {
 	names := collectors.Target{Component: t.Component, Of: nodeName(t.Of)}
-	segments := strings.Split(t.Name, "/")
+	segments := entity.Segments(t)
 	isServed := subject.Kind == condition.RefCertificate && !path.IsAbs(subject.Name)
 	mayBePath := t.Component == collectors.Certificates && len(segments) > 1 && !isServed
 	if mayBePath || subject.Kind == condition.RefFile || subject.Kind == condition.RefAddress {
