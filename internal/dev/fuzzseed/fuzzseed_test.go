@@ -34,7 +34,7 @@ func TestEveryTargetAddsItsSeeds(t *testing.T) {
 		switch {
 		case err != nil:
 			return err
-		case d.Name() == ".git":
+		case d.IsDir() && d.Name() == ".git":
 			return filepath.SkipDir
 		case filepath.Base(filepath.Dir(path)) == "seeds":
 			unused[path] = true
