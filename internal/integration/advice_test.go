@@ -22,7 +22,7 @@ func TestAdviceCannotSpreadTheFault(t *testing.T) {
 	untaint := regexp.MustCompile(`taint .*kubernetes\.io/\S+-( |$)|(tolerate|remove) the taint`)
 	// An operator set this taint on every worker of pending-taint, so removing it is the repair.
 	const ownTaint = "remove the taint example.com/maintenance from all worker nodes"
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report

@@ -24,7 +24,7 @@ import (
 // TestViewsAgree holds every capture to the section "One assessment" of package report's comment.
 func TestViewsAgree(t *testing.T) {
 	t.Parallel()
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report

@@ -12,17 +12,12 @@ import (
 
 const goldenStepsDir = "testdata/golden-steps/"
 
-// everyCapture lists the captures below testdata, without their suffix.
-func everyCapture(t *testing.T) []string { return namesBelow(t, "testdata", ".tar.gz") }
-
-func captureFile(name string) string { return "testdata/" + name + ".tar.gz" }
-
 var revertCommand = regexp.MustCompile(`fix revert [0-9a-f]{6}`)
 
 // TestGoldenSteps freezes the steps and plans of every capture, and what ktriage fix revert lists if the report has a change.
 func TestGoldenSteps(t *testing.T) {
 	t.Parallel()
-	testGoldenFiles(t, goldenStepsDir, everyCapture(t), func(t *testing.T, name string) string {
+	testGoldenFiles(t, goldenStepsDir, "testdata/", everyCapture(t), func(t *testing.T, name string) string {
 		var r report.Report
 		judgeRecording(t, captureFile(name), &r)
 		run, err := replayed(captureFile(name))

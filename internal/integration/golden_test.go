@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -24,7 +24,7 @@ const (
 // wrong, so that no change goes unseen; TestRecordings holds what it must say.
 func TestGolden(t *testing.T) {
 	t.Parallel()
-	testGoldenFiles(t, goldenDir, namesBelow(t, recordingsDir, ".tar.gz"), func(t *testing.T, name string) string {
+	testGoldenFiles(t, goldenDir, recordingsDir, recordings(t), func(t *testing.T, name string) string {
 		capture := recordingsDir + name + ".tar.gz"
 		var r report.Report
 		judgeRecording(t, capture, &r)
@@ -36,8 +36,11 @@ func TestGolden(t *testing.T) {
 	})
 }
 
-// testGoldenFiles requires that a directory has the text of each capture, and nothing else.
-func testGoldenFiles(t *testing.T, dir string, captures []string, textOf func(t *testing.T, name string) string) {
+// clusterID matches the ID that binds a command or a plan to its cluster. Golden files mask it, so that a change of its form rewrites none.
+var clusterID = regexp.MustCompile(`(--cluster-id[= ]|--problem [0-9a-f]+-[0-9a-f]+-)[0-9a-f]+`)
+
+// testGoldenFiles requires that dir has the text of each capture, and no file without a capture in captureDir.
+func testGoldenFiles(t *testing.T, dir, captureDir string, captures []string, textOf func(t *testing.T, name string) string) {
 	if len(captures) == 0 {
 		t.Fatal("no captures for " + dir)
 	}
@@ -45,7 +48,7 @@ func testGoldenFiles(t *testing.T, dir string, captures []string, textOf func(t 
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			golden := dir + name + ".txt"
-			got := textOf(t, name)
+			got := clusterID.ReplaceAllString(textOf(t, name), "${1}ID")
 			if *update {
 				if err := os.MkdirAll(filepath.Dir(golden), 0o755); err != nil {
 					t.Fatal(err)
@@ -64,7 +67,7 @@ func testGoldenFiles(t *testing.T, dir string, captures []string, textOf func(t 
 		})
 	}
 	for _, name := range namesBelow(t, dir, ".txt") {
-		if slices.Contains(captures, name) {
+		if _, err := os.Stat(captureDir + name + ".tar.gz"); err == nil {
 			continue
 		}
 		if !*update {

@@ -11,6 +11,7 @@ import (
 	"github.com/yuin/goldmark/v2/parser"
 	goldhtml "github.com/yuin/goldmark/v2/renderer/html"
 
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/answer"
 	"github.com/ktriage/ktriage/internal/report/render"
@@ -33,9 +34,10 @@ func isCommand(a answer.Answer, text string) bool {
 
 func TestReportsStartWithTheAnswerAndFitAScreen(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	const columns, rows = 80, 24
 	var heights []int
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		var r report.Report
 		judgeRecording(t, recordingsDir+name+".tar.gz", &r)
 		text, a, status := asText(t, &r, render.Options{}), answer.Of(&r, answer.Brief), r.Status

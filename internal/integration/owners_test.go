@@ -13,6 +13,7 @@ import (
 	"mvdan.cc/sh/v3/shell"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -156,6 +157,7 @@ var ownedPaths = []string{guardPath, kustomizationPath, helmReleasePath, applica
 // Each of these mostly waits for the verification of its edits, so all run at once, whatever -parallel says.
 func TestPlansUnderOwners(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	var all sync.WaitGroup
 	all.Go(func() { t.Run("outage", testInAnOutageThePauseComesFirst) })
 	all.Go(func() { t.Run("deletion", testADeletionIsFixedUnderAPause) })

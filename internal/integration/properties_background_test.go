@@ -33,7 +33,7 @@ const backgroundDir = "testdata/background/"
 // The capture's healthy record, if it has one, does not know the trouble.
 func TestPropertiesOfBackgroundTrouble(t *testing.T) {
 	t.Parallel()
-	tier.Need(t, tier.Replay)
+	tier.Need(t, tier.Slow)
 	var all []incident
 	for _, name := range everyCapture(t) {
 		all = append(all, incident{name: strings.ReplaceAll(name, "/", "-"), captures: []string{captureFile(name)}})

@@ -15,7 +15,7 @@ import (
 // TestPropertiesOfIdentity changes what a problem's ID must not depend on.
 func TestPropertiesOfIdentity(t *testing.T) {
 	t.Parallel()
-	tier.Need(t, tier.Replay)
+	tier.Need(t, tier.Slow)
 	stable := []property{
 		{"renamed-pods", renamePods, sameIDs},
 		{"other-check", skipFirstCheck, firstKeepsID},

@@ -18,7 +18,7 @@ import (
 // TestPropertiesOfInnocentChanges adds something harmless to a capture. Its healthy record, if it has one, stays as it is.
 func TestPropertiesOfInnocentChanges(t *testing.T) {
 	t.Parallel()
-	tier.Need(t, tier.Replay)
+	tier.Need(t, tier.Slow)
 	var all []incident
 	for _, name := range everyCapture(t) {
 		all = append(all, incident{name: strings.ReplaceAll(name, "/", "-"), captures: []string{captureFile(name)}})

@@ -148,7 +148,7 @@ func tarOf(members []inputFile) []byte {
 }
 
 func captureIncidents(t *testing.T) (all []incident) {
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		all = append(all, incident{name: strings.ReplaceAll(name, "/", "-"), captures: []string{recordingsDir + name + ".tar.gz"}})
 	}
 	return all

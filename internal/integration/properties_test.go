@@ -62,7 +62,7 @@ var properties = []property{
 
 func TestProperties(t *testing.T) {
 	t.Parallel()
-	tier.Need(t, tier.Replay)
+	tier.Need(t, tier.Slow)
 	count := requireInputs(t)
 	t.Run("catalogue", func(t *testing.T) { testProperties(t, properties, catalogueIncidents(), 6, count) })
 	t.Run("scripts", func(t *testing.T) { testProperties(t, properties, scriptIncidents(t), 3, count) })

@@ -111,6 +111,7 @@ func testDecisions(t *testing.T, changed func(*testing.T, incident) (decisions, 
 
 func TestPropertiesOfScrambledWording(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	testDecisions(t, func(t *testing.T, in incident) (decisions, precondition) {
 		var scrambled atomic.Bool
 		got := in.decide(t, func(f *checks.Finding) {
@@ -126,6 +127,7 @@ func TestPropertiesOfScrambledWording(t *testing.T) {
 
 func TestPropertiesOfRenamedObjects(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	testDecisions(t, func(t *testing.T, in incident) (decisions, precondition) {
 		var was struct{ Problems []verdict }
 		judgeRecording(t, in.captures[0], &was)

@@ -61,8 +61,12 @@ func TestRecordings(t *testing.T) {
 	if len(expectations) == 0 {
 		t.Error("there are no recordings")
 	}
+	sampled := recordings(t)
 	for _, file := range expectations {
 		name := strings.TrimSuffix(file, ".json")
+		if !tier.Has(tier.Slow) && !slices.Contains(sampled, strings.TrimPrefix(filepath.ToSlash(name), recordingsDir)) {
+			continue
+		}
 		t.Run(strings.TrimPrefix(name, "testdata/recordings/"), func(t *testing.T) {
 			t.Parallel()
 			text, err := os.ReadFile(file)

@@ -17,7 +17,7 @@ import (
 // with all that can be replaced replaced, and judges them both ways.
 func TestARecordingJudgesTheSameWhenItIsRedacted(t *testing.T) {
 	t.Parallel()
-	tier.Need(t, tier.Replay)
+	tier.Need(t, tier.Slow)
 	files, err := filepath.Glob("testdata/recordings/*.tar.gz")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no recordings: %v", err)

@@ -149,7 +149,7 @@ func (c census) dead(of collectors.Component) bool {
 // TestStatusLinesAreTrue compares the status of each component with the raw replies of every capture.
 func TestStatusLinesAreTrue(t *testing.T) {
 	t.Parallel()
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			file := recordingsDir + name + ".tar.gz"

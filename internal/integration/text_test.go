@@ -85,7 +85,7 @@ var severity = regexp.MustCompile(`(?m)^ +(CRITICAL|WARNING)  `)
 // TestTextIsWhole compares the default report of every capture with its JSON.
 func TestTextIsWhole(t *testing.T) {
 	t.Parallel()
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report
@@ -185,7 +185,7 @@ var danglingVerb = regexp.MustCompile(`^([A-Z][a-z]+  +)?(Is|Was|Has|Are) |: (is
 // TestTextIsWellFormed reads the default report of every capture with a problem.
 func TestTextIsWellFormed(t *testing.T) {
 	t.Parallel()
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r report.Report

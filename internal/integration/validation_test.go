@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -17,16 +17,14 @@ import (
 // labCaptures maps the names of the lab's captures to their files.
 func labCaptures(t *testing.T) map[string]string {
 	t.Helper()
-	const dir = "testdata/recordings/"
-	api, _ := filepath.Glob(dir + "*.tar.gz")
-	node, _ := filepath.Glob(dir + "node/*.tar.gz")
-	kubeadm, _ := filepath.Glob(dir + "kubeadm/*.tar.gz")
-	if len(api) == 0 || len(node) == 0 {
-		t.Fatal("no captures in " + dir)
-	}
 	out := map[string]string{}
-	for _, file := range slices.Concat(api, node, kubeadm) {
-		out[strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(file), dir), ".tar.gz")] = file
+	for _, name := range recordings(t) {
+		if slices.Contains([]string{".", "node", "kubeadm"}, path.Dir(name)) {
+			out[name] = recordingsDir + name + ".tar.gz"
+		}
+	}
+	if len(out) == 0 {
+		t.Fatal("no captures in " + recordingsDir)
 	}
 	return out
 }
@@ -37,7 +35,7 @@ var publish = flag.Bool("publish", false, "make TestRecordings rewrite lab/resul
 func writeCheckTable(t *testing.T) {
 	const page, header = "../../lab/results/checks.md", "| check | captures |\n|---|---|\n"
 	fired := map[string][]string{}
-	for _, name := range namesBelow(t, recordingsDir, ".tar.gz") {
+	for _, name := range recordings(t) {
 		if strings.HasPrefix(name, "kinds/") { // derived from other captures
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks/suite"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
@@ -42,6 +43,7 @@ func problemsOf(t *testing.T, capture string) (lines []string) {
 }
 
 func TestEveryStepIsNeeded(t *testing.T) {
+	tier.Need(t, tier.Slow)
 	for i, name := range judge.StepNames() {
 		t.Run(name, func(t *testing.T) {
 			capture, isListed := needs[name]

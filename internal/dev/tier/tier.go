@@ -15,7 +15,8 @@ type Tier string
 
 // The tiers.
 const (
-	Replay   Tier = "replay"   // runs doctor on the lab's captures
+	Replay   Tier = "replay"   // runs doctor on one capture for each kind of problem
+	Slow     Tier = "slow"     // replays every capture, runs the property tests, and waits in real time
 	Etcd     Tier = "etcd"     // starts real etcd members
 	Large    Tier = "large"    // streams gigabytes
 	Browser  Tier = "browser"  // reads reports with Chromium or xmllint
@@ -28,16 +29,20 @@ const (
 // Need skips the test unless its tier is selected. KTRIAGE_TEST_TIER selects tiers,
 // separated by commas; without it, -short selects Replay, and otherwise all run.
 func Need(t interface{ Skip(...any) }, tier Tier) {
-	if !tier.selected(os.Getenv("KTRIAGE_TEST_TIER"), testing.Short()) {
+	if !Has(tier) {
 		t.Skip("run with make test-" + string(tier))
 	}
 }
+
+// Has reports whether a tier is selected.
+func Has(tier Tier) bool { return tier.selected(os.Getenv("KTRIAGE_TEST_TIER"), testing.Short()) }
 
 func (tier Tier) selected(list string, short bool) bool {
 	if list == "" {
 		return !short || tier == Replay
 	}
-	return slices.Contains(strings.Split(list, ","), string(tier))
+	names := strings.Split(list, ",")
+	return slices.Contains(names, string(tier)) || (tier == Replay && slices.Contains(names, string(Slow)))
 }
 
 // Corpus returns a path below KTRIAGE_TEST_DATA, a directory of public evidence

@@ -13,6 +13,7 @@ func TestSelection(t *testing.T) {
 	}{
 		{"", true, []Tier{Replay}},
 		{"", false, []Tier{Replay, Etcd, Large}},
+		{"slow", true, []Tier{Replay}},
 		{"etcd", true, []Tier{Etcd}},
 		{"etcd,large", false, []Tier{Etcd, Large}},
 	} {

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/model/function"
 )
 
@@ -194,6 +195,7 @@ func TestPairs(t *testing.T) {
 
 // TestEveryRowIsNeeded removes each row in turn and expects a pair to fail.
 func TestEveryRowIsNeeded(t *testing.T) {
+	tier.Need(t, tier.Slow)
 	all := slices.DeleteFunc(pairs(t), func(p pair) bool { return !p.explains })
 	for i, s := range model() {
 		for j, r := range s.rules {
@@ -213,6 +215,7 @@ func TestEveryRowIsNeeded(t *testing.T) {
 
 // TestEveryClauseIsNeeded removes each clause of each row in turn and expects a pair to fail.
 func TestEveryClauseIsNeeded(t *testing.T) {
+	tier.Need(t, tier.Slow)
 	all := pairs(t)
 	for i, s := range model() {
 		for j, r := range s.rules {
