@@ -67,7 +67,7 @@ func add[T runtime.Object](out *[]runtime.Object, in []T) {
 func NewLibrary(c *fit.Cluster, waiting ...*v1.Pod) (*Library, error) {
 	metrics.Register()
 	ctx, stop := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
-	l := &Library{ctx: ctx, stop: stop, snapshot: internalcache.NewEmptySnapshot()}
+	l := &Library{ctx: ctx, stop: stop}
 	// The scheduler asks the API server for pods that have not ended; a client in
 	// memory gives it all.
 	live := *c
@@ -81,11 +81,13 @@ func NewLibrary(c *fit.Cluster, waiting ...*v1.Pod) (*Library, error) {
 		stop()
 		return nil, err
 	}
-	l.sched, err = scheduler.New(ctx, client, informers, nil, recorder, scheduler.WithNodeInfoSnapshot(l.snapshot), scheduler.WithParallelism(1), scheduler.WithProfiles(conf.Profiles...))
+	l.sched, err = scheduler.New(ctx, client, informers, nil, recorder, scheduler.WithParallelism(1), scheduler.WithProfiles(conf.Profiles...))
 	if err != nil {
 		stop()
 		return nil, fmt.Errorf("make a scheduler: %w", err)
 	}
+	// All profiles share the scheduler's one snapshot.
+	l.snapshot = l.sched.Profiles[v1.DefaultSchedulerName].SnapshotSharedLister().(*internalcache.Snapshot)
 	informers.Start(ctx.Done())
 	synced, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
