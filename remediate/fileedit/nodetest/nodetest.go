@@ -70,10 +70,13 @@ func Start(root string, names ...string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if n.api, err = startTLS(http.HandlerFunc(n.serveAPI)); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
 	server := grpc.NewServer()
 	runtimeapi.RegisterRuntimeServiceServer(server, n)
 	go server.Serve(l)
-	n.web, n.api = httptest.NewServer(n), httptest.NewTLSServer(http.HandlerFunc(n.serveAPI))
+	n.web = httptest.NewServer(n)
 	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close(); n.closeClientPorts() }
 	n.standings = map[int]Standing{}
 	kubeconfig := "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: " + n.api.URL +
