@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -43,6 +45,7 @@ func TestScripts(t *testing.T) {
 			"exits": exits,
 			"etcd":  etcd,
 			"node":  node,
+			"slow":  slow,
 
 			"control-plane": controlPlane,
 			"ends-with":     endsWith,
@@ -52,4 +55,9 @@ func TestScripts(t *testing.T) {
 			"capture-id":    captureID,
 		},
 	})
+}
+
+// slow skips the rest of a script unless the slow tier is selected.
+func slow(ts *testscript.TestScript, _ bool, _ []string) {
+	tier.Need(ts.Value(etcdKey{}).(*members).t, tier.Slow)
 }

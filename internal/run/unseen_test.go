@@ -20,6 +20,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/config/settings"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/diff"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -145,6 +146,7 @@ func endings(before, after *report.Report) (all []string) {
 
 func TestALostSourceEndsNoProblem(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	const dir = "../integration/testdata/recordings/"
 	top, _ := filepath.Glob(dir + "*.tar.gz")
 	below, _ := filepath.Glob(dir + "*/*.tar.gz")
@@ -180,6 +182,7 @@ func TestALostSourceEndsNoProblem(t *testing.T) {
 
 func TestKnownLossesEndNoProblem(t *testing.T) {
 	t.Parallel()
+	tier.Need(t, tier.Slow)
 	for name, part := range map[string]string{
 		"hot-object": "scrape kube:/metrics", "relist-storm": "scrape kube:/metrics", "object-leak": "watch ", "replica-fight": "list ",
 		"postmortems/pm2-drain-blocked-by-pdb": "scrape ", "postmortems/pm2-default-profile-missing": "/configz", "chronic/cluster-dns-dropped": "get host:",

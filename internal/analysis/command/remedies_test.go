@@ -15,9 +15,11 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/analysis/command/commandtest"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 func TestEveryRemedyCanBePasted(t *testing.T) {
+	tier.Need(t, tier.Slow)
 	all := remedyLiterals(t)
 	for _, c := range suite.All() {
 		for _, r := range c.Remedies {
