@@ -1,4 +1,4 @@
-# make help prints each rule with the ## comment above it. CONTRIBUTING.md lists what the tests need besides Go.
+# make help-all prints each rule with the ## comment above it. docs/testing.md lists what the tests need besides Go.
 
 SHELL      := bash
 GO         ?= go
@@ -7,11 +7,11 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
 # Every target compiles with the settings of a release, so that they share the compiled packages.
-# Without grpc's tracing pages the program is a sixth smaller. make lint and make check run go vet.
+# Without grpc's tracing pages the program is a sixth smaller. The linker would drop the debug information. make lint and make check run go vet.
 export CGO_ENABLED := 0
-export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -vet=off
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false -vet=off
 
-.PHONY: help build install size test e2e chaos chaos-steps matrix differential bench fuzz lint docs demo clean
+.PHONY: help help-all help-lab build install size test e2e bench fuzz lint docs demo clean
 
 ## Build bin/ktriage as releases are built.
 build:
@@ -29,7 +29,7 @@ size: build
 # These tags leave out the test files whose imports are slow to compile. A -tags flag replaces the tags of GOFLAGS.
 LIGHT := -tags=grpcnotrace,noetcd,nobrowser,nooracle
 
-## Vet and test the packages that were edited since the commit SINCE, and replay the golden reports.
+## Vet and test the packages that were edited since the commit SINCE, and replay one golden report for each kind of problem.
 SINCE ?= HEAD
 .PHONY: check
 check:
@@ -46,32 +46,33 @@ check:
 
 ## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
 ## TESTFLAGS is passed to go test, here and in the other test targets.
-# The longest package starts first. With all tiers it mostly waits for etcd, so a third one runs beside it.
+# The packages that take longest start first. They mostly wait, so a third one runs beside them.
+# Fewer collections of garbage save CPU time, but the other tiers have tests that measure the heap.
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
-	$(GO) test -timeout 30m $(TESTFLAGS) $(if $(ALL_TIERS),-p 3,-short $(LIGHT)) ./internal/integration ./...
+	$(if $(ALL_TIERS),,GOGC=400) $(GO) test -timeout 40m -p 3 $(TESTFLAGS) $(if $(ALL_TIERS),./internal/integration,-short $(LIGHT)) ./remediate/fileedit ./cmd/ktriage ./...
 
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
 test-long:
-	$(MAKE) -j1 --keep-going lint-long test-properties test-race test-race-long e2e-long e2e-kubeadm-long
+	$(MAKE) -j1 --keep-going test-properties test-race test-race-long e2e-long e2e-kubeadm-long
 
-## Run the property tests on every input, with SEED. make test runs a sample.
+## Run the property tests on every input, with SEED. make test-slow runs a sample.
 SEED ?= 1
 .PHONY: test-properties
 test-properties:
 	$(GO) test $(TESTFLAGS) -timeout 1h ./internal/integration -run TestProperties -sample 0 -seed $(SEED)
 
 ## Run one tier of tests (see internal/dev/tier).
-.PHONY: test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long
+.PHONY: test-replay test-slow test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long
 using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
-test-replay test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus: test-%:
+test-replay test-slow test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus: test-%:
 	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
 
-## Run the seven tiers that make test leaves out.
+## Run the tiers that make test leaves out.
 test-integration:
-	KTRIAGE_TEST_TIER=etcd,large,browser,oracle,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,etcd|large|browser|oracle|ssh|upstream|corpus)
+	KTRIAGE_TEST_TIER=slow,etcd,large,browser,oracle,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,slow|etcd|large|browser|oracle|ssh|upstream|corpus)
 
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
@@ -116,122 +117,9 @@ e2e e2e-long: build
 	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test $(TESTFLAGS) ./... -p 1 -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)')
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -count=1 -v $(SELECT) $(if $(RUN),-run '$(RUN)') -probes 60 -cases 1000
 
-## Inject, diagnose and repair every lab fault on a cluster with chronic trouble and earlier faults.
-## Writes one section of lab/results/fault-matrix.md.
-##   PRISTINE=1       use a clean cluster
-##   RECORD=DIR       implies PRISTINE; save captures, as in internal/integration/testdata/recordings
-##   RUN=REGEXP       run only these faults, and write no table
-##   NODE=1           run on a node whose API server is down; captures go to RECORD/node
-##   KUBERNETES=1.34  use that version; captures go to RECORD/1.34
-PRISTINE   ?= $(RECORD)
-RUN        ?=
-NODE       ?=
-RECORD     ?=
-KUBERNETES ?=
-matrix: build
-	cd lab && $(GO) run ./cmd/lab build -kubernetes '$(KUBERNETES)'
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -kubernetes '$(KUBERNETES)' $(if $(NODE),-node) $(if $(PRISTINE),-pristine) -run '$(RUN)' $(if $(RUN),,-o results/fault-matrix.md) $(if $(RECORD),-record $(abspath $(RECORD)))
-
-## Run the repairs that doctor prints for the faults of both labs, and judge the cluster without ktriage.
-## Writes lab/results/repairs.md. lab/results/trials keeps the results, so a stopped run of the same binary continues.
-##   RUN=REGEXP    only these, such as ^kubeadm/ or process/webhook
-##   DURING=8m     start no fault after that long
-##   REPAIRFLAGS=  more options of lab repairs, such as -again or -slow
-## With FAULTS or GENERATED, paste only the first repair, with and without a healthy record. Writes lab/results/first-repairs.md.
-##   FAULTS=DIR    the scripted faults in this directory (see lab/docs/measurements.md)
-##   GENERATED=40  that many breaking changes of SEED
-##   BEFORE=FILE   an older ktriage, graded on the same faults
-REPAIRFLAGS ?=
-FAULTS      ?=
-GENERATED   ?=
-.PHONY: repairs
-repairs: build
-ifneq ($(FAULTS)$(GENERATED),)
-	cd lab && $(GO) run ./cmd/lab repairs $(if $(FAULTS),-faults $(abspath $(FAULTS))) $(if $(GENERATED),-generated $(GENERATED) -seed $(SEED)) \
-		$(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) -run '$(RUN)' $(if $(DURING),-for $(DURING)) -o results/first-repairs.md $(REPAIRFLAGS)
-else
-	cd lab && $(GO) run ./cmd/lab build -kubernetes 1.34
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab repairs -run '$(RUN)' $(if $(DURING),-for $(DURING)) $(REPAIRFLAGS) -o results/repairs.md
-endif
-
-## Follow doctor through whole incidents under seeded conditions, and grade how each ends. Writes lab/results/incidents.md.
-## It takes FAULTS, SEED, RUN, DURING and BEFORE as make repairs does.
-##   INCIDENTFLAGS=  more options of lab incidents, such as -nodes 1
-INCIDENTFLAGS ?=
-.PHONY: incidents
-incidents: build
-	cd lab && $(GO) run ./cmd/lab incidents -faults '$(abspath $(FAULTS))' -seed $(SEED) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) \
-		-ktriage $(CURDIR)/$(BIN) -run '$(RUN)' $(if $(DURING),-for $(DURING)) -o results/incidents.md $(INCIDENTFLAGS)
-
-## Grade ktriage on seeded changes to real kubeadm clusters. Writes lab/results/generated-faults.md.
-## A stopped run of the same binaries continues.
-##   SEED=1           the order of the changes
-##   BREAKING=40      stop after that many that break the cluster
-##   BEFORE=FILE      an older ktriage, graded on the same trials
-##   DURING=30m       start no trial after that long
-##   GENERATEFLAGS=   more options of lab generate, such as -nodes 3 or -held-back
-BREAKING      ?= 40
-BEFORE        ?=
-GENERATEFLAGS ?=
-.PHONY: generated
-generated: build
-	cd lab && $(GO) run ./cmd/lab generate -seed $(SEED) -breaking $(BREAKING) $(if $(BEFORE),-ktriage before=$(abspath $(BEFORE))) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o results/generated-faults.md
-
-## Edit a seeded sample of all settings with ktriage fix. Fail if an edit ends verified and broken, or loses a pod or its file.
-## Writes lab/results/edits.md. It also takes SEED, DURING and GENERATEFLAGS.
-##   EDITS=30  the size of the sample
-EDITS ?= 30
-.PHONY: generated-edits
-generated-edits: build
-	cd lab && $(GO) run ./cmd/lab generate -fix -seed $(SEED) -edits $(EDITS) -ktriage $(CURDIR)/$(BIN) $(if $(DURING),-for $(DURING)) $(GENERATEFLAGS) -o results/edits.md
-
-## Compare ktriage pending with the real kube-scheduler, and apply the changes that it proposes.
-## Writes lab/results/pending.md.
-##   CASES=2000         pods behind a real API server; the scheduler as a library gets ten times as many
-##   STATE=FILE         continue where the last run stopped
-##   DURING=15m         stop after that long
-##   RUN=TestScheduler  leave the library out
-CASES  ?= 2000
-STATE  ?=
-DURING ?=
-differential:
-	cd lab && $(GO) run ./cmd/lab build
-	cd lab/pending && $(GO) test . -count=1 -timeout 3h -v -probes $(CASES) -cases $$(( 10 * $(CASES) )) $(if $(RUN),-run '$(RUN)') $(if $(STATE),-state $(abspath $(STATE))) $(if $(DURING),-for $(DURING)) -report $(CURDIR)/lab/results/pending.md
-
-## Break real etcd clusters during a remediation, RUNS times (100 runs take an hour).
-## Writes lab/results/chaos.md.
-RUNS ?= 100
-chaos: build
-	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestChaos -count=1 -parallel 4 -timeout 5h -v -runs $(RUNS) -report $(CURDIR)/lab/results/chaos.md
-
-## Interrupt every step of the membership recipes and of --etcd-via exec; also writes chaos.md.
-chaos-steps: build
-	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestInterruptedSteps -count=1 -parallel 6 -timeout 1h -v -every-step -report $(CURDIR)/lab/results/chaos.md
-
-## Compare the effect of defragmentation on clients with that of PEER, a build of
-## github.com/ahrtr/etcd-defrag. The databases have SIZES GiB; the directory BASE needs seven times that.
-SIZES ?= 1,2
-BASE  ?= /var/tmp
-.PHONY: sidebyside
-sidebyside: build
-	cd lab && $(GO) run ./cmd/lab build -etcd
-	cd lab && KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) test ./chaos -run TestSideBySide -count=1 -timeout 2h -v -peer $(PEER) -sizes $(SIZES) -base $(BASE)
-
 ## Run the Go benchmarks.
 bench:
 	$(GO) test -run '^$$' -bench . -benchmem ./...
-
-## Measure the cost of a run on simulated clusters of SCALE nodes.
-## SCALE=real adds 1,000 nodes and 20,000 pods, or what REAL says, to the running lab and measures there.
-## PEERS lists other programs to measure, as "NAME=COMMAND".
-SCALE ?= 1000,2000,5000
-REAL  ?=
-PEERS ?=
-.PHONY: bench-scale
-bench-scale: build
-	cd lab && $(GO) run ./cmd/scale $(if $(filter real,$(SCALE)),real $(REAL),served -nodes $(SCALE)) -ktriage $(CURDIR)/$(BIN) $(PEERS)
 
 ## Fuzz each target, or those in PKG, for FUZZTIME in total (10m each takes four hours on two cores).
 ## lab/fuzzed.tsv records the progress, so a stopped run continues. make test runs the seeds.
@@ -240,6 +128,7 @@ fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
 
 ## Run gofmt, go vet and staticcheck, and check that make test compiles none of the costly imports.
+lint lint-modules: export GOGC := 200
 lint: COSTLY := go.etcd.io/etcd/server/|github.com/chromedp/|k8s.io/client-go/kubernetes$$|k8s.io/dynamic-resource-allocation/cel|sigs.k8s.io/kustomize/
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
@@ -256,11 +145,24 @@ lint:
 lint-workflows:
 	$(GO) run $(ACTIONLINT) .github/workflows/*
 
-## Vet the packages that import Kubernetes' own servers.
-.PHONY: lint-long
-lint-long:
-	cd lab && $(GO) vet -tags grpcnotrace,k3s ./cmd/onebinary
-	cd lab/pending && $(GO) vet ./...
+## Vet what make lint leaves out: the other operating systems, the other build tags and the other modules.
+## A module that only pins a program must resolve all of that program's imports.
+.PHONY: lint-modules
+# The analyzer scannererr is newer than the toolchain's go vet.
+lint-modules: SRCVET := $(CURDIR)/bin/srcvet -scannererr=false
+lint-modules:
+	$(GO) build -o bin/srcvet ./internal/dev/srcvet
+	GOOS=windows $(SRCVET) -test=false ./...
+	GOOS=darwin $(SRCVET) -test=false ./...
+	cd lab && GOFLAGS='$(GOFLAGS) -tags=grpcnotrace,k3s' $(SRCVET) ./cmd/onebinary
+	cd lab/kwok && $(SRCVET) ./...
+	cd lab/pending && $(SRCVET) ./...
+	set -e; for mod in $$(grep -l '^tool' lab/*/go.mod); do $(GO) -C $${mod%/go.mod} list -deps tool >/dev/null; done
+
+## Compare the scheduling model with the real scheduler as a library, on a small sample. make differential is the long form.
+.PHONY: test-scheduler
+test-scheduler:
+	cd lab/pending && $(GO) test $(TESTFLAGS) . -run 'Library|TestEveryDefaultFilterIsModelled' -cases 200
 
 ## Regenerate the table of upstream's default roles and bindings, through the Go module proxy.
 .PHONY: rbac-defaults
@@ -283,16 +185,6 @@ docs:
 .PHONY: golden
 golden:
 	$(GO) test $(LIGHT) ./internal/integration -run TestGolden -update
-
-## Regenerate the pages and figures in lab/results and docs/accuracy.md that come from replays. The golden files must be current.
-## Without KTRIAGE_TEST_DATA, the figures that include public cases are left as they are.
-.PHONY: scores
-scores: REPLAY = KTRIAGE_BIN=$(CURDIR)/$(BIN) $(GO) run ./cmd/lab matrix -from ../internal/integration/testdata/recordings
-scores: build
-	$(GO) test $(LIGHT) ./internal/integration -run 'TestGolden|TestRecordings' -publish
-	cd lab && $(GO) test ./matrix -v -run 'TestGradesOfRecordings|TestConfirmedCausesAreRight' -publish
-	cd lab && $(REPLAY) -o results/fault-matrix.md
-	cd lab && $(REPLAY) -node -o results/fault-matrix.md
 
 ## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
 .PHONY: kubeadm-table
@@ -322,7 +214,24 @@ bin/testlog:
 clean:
 	rm -rf bin dist
 
-## List the targets.
+include lab/measurements.mk
+
+## List the targets that most changes need.
 help:
-	@awk '/^## / { doc = doc "    " substr($$0, 4) "\n" } \
-		/^[a-z][a-z0-9 -]*:/ && !/=/ { sub(/:.*/, ""); printf "%s\n%s", $$0, doc; doc = "" }' $(MAKEFILE_LIST)
+	@echo 'make build   build bin/ktriage'
+	@echo 'make check   after an edit: vet and test the edited packages'
+	@echo 'make test    before a commit: test every package; it needs only Go'
+	@echo
+	@echo 'make help-all lists the slower tests, the linters and the generators.'
+	@echo "make help-lab lists the labs' measurements."
+
+describe = awk '/^\#\# / { doc = doc "    " substr($$0, 4) "\n" } \
+	/^[a-z][a-z0-9 -]*:/ && !/=/ { sub(/:.*/, ""); printf "%s\n%s", $$0, doc; doc = "" }' $(1)
+
+## List the targets of this file.
+help-all:
+	@$(call describe,Makefile)
+
+## List the labs' measurements.
+help-lab:
+	@$(call describe,lab/measurements.mk)

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, lint-workflows, test, test-oracle, test-race]
+        target: [lint, lint-modules, lint-workflows, test, test-slow, test-oracle, test-race]
     steps:
       - uses: actions/checkout@v4
         with:
