@@ -30,6 +30,9 @@ var everywhere = []string{"pending-resources", "webhook-no-endpoints", "node-one
 // Of pods that fit nowhere a provider may be about to take care: that is no fault yet.
 var provided = []string{"apiservice-dead", "webhook-no-endpoints", "node-one-silent"}
 
+// Of those faults, only this one has steps that depend on the distribution.
+var silentNode = []string{"node-one-silent"}
+
 var kinds = []kind{
 	{
 		// docs.k3s.io: one process serves the metrics of all components on each port; SQLite through kine.
@@ -52,12 +55,12 @@ var kinds = []kind{
 	{
 		// k0sproject/k0s, pkg/component/controller: components are child processes on 127.0.0.1; docs: labels of controllers that are workers too.
 		name: "k0s", distribution: "k0s", version: "+k0s", podless: true, noEtcd: true, elects: true,
-		servers: map[string]string{"node-role.kubernetes.io/control-plane": "true", "node.k0sproject.io/role": "control-plane"}, faults: everywhere,
+		servers: map[string]string{"node-role.kubernetes.io/control-plane": "true", "node.k0sproject.io/role": "control-plane"}, faults: silentNode,
 	},
 	{
 		// canonical/microk8s, default-args/kubelet: labels; kubelite is one process, dqlite its store.
 		name: "microk8s", distribution: "microk8s", podless: true, merged: true, noEtcd: true, elects: true, system: "Ubuntu 24.04.3 LTS",
-		labels: map[string]string{"microk8s.io/cluster": "true"}, servers: map[string]string{"node.kubernetes.io/microk8s-controlplane": "microk8s-controlplane"}, faults: everywhere,
+		labels: map[string]string{"microk8s.io/cluster": "true"}, servers: map[string]string{"node.kubernetes.io/microk8s-controlplane": "microk8s-controlplane"}, faults: silentNode,
 	},
 	{
 		// siderolabs/talos: static pods for all but etcd, which is a service.
@@ -79,15 +82,15 @@ var kinds = []kind{
 	},
 	{
 		name: "gke", distribution: "gke", version: "-gke.1004000", providerID: "gce://example/europe-west3-a/", away: true, podless: true, noEtcd: true, elects: true,
-		labels: map[string]string{"cloud.google.com/gke-nodepool": "default-pool"}, faults: provided,
+		labels: map[string]string{"cloud.google.com/gke-nodepool": "default-pool"},
 	},
 	{
 		name: "aks", distribution: "aks", providerID: "azure:///subscriptions/example/", away: true, podless: true, noEtcd: true, elects: true,
-		labels: map[string]string{"kubernetes.azure.com/cluster": "MC_example"}, faults: provided,
+		labels: map[string]string{"kubernetes.azure.com/cluster": "MC_example"}, faults: silentNode,
 	},
 	{
 		name: "managed", distribution: "unknown", providerID: "digitalocean://", away: true, podless: true, noEtcd: true, elects: true,
-		labels: map[string]string{"doks.digitalocean.com/node-pool": "default"}, faults: provided,
+		labels: map[string]string{"doks.digitalocean.com/node-pool": "default"}, faults: silentNode,
 	},
 }
 
