@@ -20,6 +20,8 @@ cannot decode []byte{«0x6c, 0x61, 0x6e, 0x74, 0x65, 0x72, 0x6e»}
 env DB_PASSWORD: strconv.Atoi: parsing "«Amber-Creek-73»": invalid syntax
 parsing "«Server-Room-73»": invalid syntax
 line 7: cannot unmarshal !!str '«Gr8pump»' into config.BasicAuth
+cannot unmarshal !!str 'app:«lantern»' into config.BasicAuth
+cannot log in with ops:«Gr8pump» or with the type «Lantern7»
 login failed: user=ops wachtwoord=«lantern» host=db1
 login failed: user=ops wachtwoord=«master» host=db1
 invalid proxy address "ops:«master»@proxy.example.com": parse error

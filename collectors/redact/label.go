@@ -98,8 +98,8 @@ func (l label) admits(text string) bool {
 	switch l {
 	case nameLabel: // a cloud's names have capitals
 		return isNameLike(text) || (all(text, isName) && !some(text, isDigit))
-	case termLabel:
-		return isTermLike(text)
+	case termLabel: // both cases and a digit are what a password policy asks for
+		return isTermLike(text) && !(some(text, isDigit) && some(text, isUpper) && some(text, isLower))
 	case idLabel, settingLabel:
 		return all(text, func(c byte) bool { return isName(c) || c == '+' })
 	}
