@@ -48,7 +48,10 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 			others = append(others, f)
 		}
 	}
-	isMeasured := func(f Finding) bool { return !f.Logged && !f.IsChange }
+	// A cause that is only information, such as a disk just below its threshold, is a problem only beside its symptoms.
+	isMeasured := func(f Finding) bool {
+		return !f.Logged && !f.IsChange && rep.StatusOf(f.Check, f.Target) != checks.Info
+	}
 	// A function that is only impaired may pass its test even now. For example, one controller of many lacks a permission.
 	if !x.IsOutage && len(x.Victims) == 0 && x.Latency == nil && !slices.ContainsFunc(x.findings(), isMeasured) {
 		x.addLastResort(others)
@@ -104,14 +107,21 @@ func (f Finding) isRate() bool {
 
 // isShownBy reports whether a later finding is the same trouble. One check can give another cause the same target. For
 // example, the first reason for which pods are unschedulable always has the target "pods".
-func (f Finding) isShownBy(later report.Finding) bool {
-	if later.Check != f.Check || !later.Status.Bad() {
+func (f Finding) isShownBy(later report.Finding, rep *report.Report) bool {
+	if later.Check != f.Check || !isTrouble(later, rep) {
 		return false
 	}
 	if len(f.Parts) == 0 || len(later.Parts) == 0 {
 		return later.Target.Is(f.Target)
 	}
 	return slices.ContainsFunc(f.Parts, func(part report.Identity) bool { return slices.ContainsFunc(later.Parts, part.Overlaps) })
+}
+
+// isTrouble reports whether a finding is bad, or is a measurement that its report takes for the cause of a problem.
+func isTrouble(f report.Finding, rep *report.Report) bool {
+	isCause := func(p report.Problem) bool { return p.Check == f.Check && p.Target.Is(f.Target) }
+	isMeasurement := f.Status == checks.Info && !f.Logged && f.Change == nil
+	return f.Status.Bad() || (isMeasurement && slices.ContainsFunc(rep.Problems, isCause))
 }
 
 const (
@@ -144,7 +154,7 @@ func (x Proof) testFindings(seen Observation) (all []Test) {
 
 func (f Finding) test(seen Observation) Test {
 	rep := seen.Report
-	if i := slices.IndexFunc(rep.Findings, f.isShownBy); i >= 0 {
+	if i := slices.IndexFunc(rep.Findings, func(later report.Finding) bool { return f.isShownBy(later, rep) }); i >= 0 {
 		return testReported(rep.Findings[i], seen)
 	}
 	if work := rep.WaitsAgain(f.Reading); work != nil {

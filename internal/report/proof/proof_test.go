@@ -220,6 +220,21 @@ func TestMeasuredSymptomsStandInForALog(t *testing.T) {
 	expect(t, "it is unknown", x, at(quietLog).finding("log", checks.OK).finding("errors", checks.Unknown), CannotTell, "has no result")
 }
 
+func TestACauseBelowItsThresholdEndsWithItsSymptoms(t *testing.T) {
+	stalled := func(sinceRepair time.Duration) *state {
+		s := at(sinceRepair).problem("stalled", "pauses")
+		s.Findings[0].Status = checks.Info
+		return s
+	}
+	before := stalled(-time.Minute).finding("apply", checks.Warning)
+	before.Problems[0].Symptoms = []report.Symptom{{Check: "apply", Target: target, Status: checks.Warning}}
+	x := before.proof(t)
+	expect(t, "nothing has changed", x, stalled(0).finding("apply", checks.Warning), NotFixed, "its summary")
+	expect(t, "it has another symptom", x, stalled(0).finding("apply", checks.OK), NotFixed, "stalled")
+	expect(t, "its symptom is unknown", x, at(0).finding("pauses", checks.Info).finding("apply", checks.Unknown), CannotTell, "has no result")
+	expect(t, "its symptom has ended", x, at(0).finding("pauses", checks.Info).finding("apply", checks.OK), Fixed, "its summary")
+}
+
 func TestANodeThatIsNoLongerSeenIsNotFixed(t *testing.T) {
 	before := at(-time.Minute).problem("swap", "host-swap")
 	before.Findings[0].Viewpoint = "cp-2"
