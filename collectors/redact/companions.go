@@ -101,6 +101,8 @@ func (l *line) maskPhrases() {
 	}
 }
 
+func isQuote(c byte) bool { return c == '"' || c == '\'' || c == '`' }
+
 // maskAsOne gives the pieces from start to before end one stand-in.
 func (l *line) maskAsOne(start, end int) {
 	for i := start; i < end; i++ {

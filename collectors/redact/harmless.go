@@ -74,7 +74,7 @@ func (l *line) positionAfter(i int, at position, wasName bool) position {
 	switch {
 	case next.from < at.listEnd:
 		return at
-	case p.within == urlPath, l.isQuotedPair(i): // /hooks/X is a token, and "app:X" is a user and a password
+	case p.within == urlPath: // /hooks/X is a token
 		return position{}
 	case at.label != noLabel && next.gap == "/", at.label == credentialLabel && next.isJoined(): // NAMESPACE/NAME, USER:PASSWORD
 		return at
@@ -82,6 +82,9 @@ func (l *line) positionAfter(i int, at position, wasName bool) position {
 	var own position
 	if !wasName && p.isKept {
 		own.label, own.isPlural = labelOf(l.textOf(i-1), p.text)
+	}
+	if next.gap == ":" && own.label != noLabel && own.label != credentialLabel && !l.isInGoValue(i) { // app:X may be a user and a password
+		own = position{}
 	}
 	isInList := strings.Trim(next.gap, `\"' `) == "," || (next.isJoined() && own.label == noLabel)
 	switch {
@@ -100,13 +103,15 @@ func (l *line) positionAfter(i int, at position, wasName bool) position {
 	return position{}
 }
 
-// isQuotedPair reports whether piece i, a colon and the next piece fill a quotation.
-func (l *line) isQuotedPair(i int) bool {
-	first, second := &l.pieces[i], &l.pieces[i+1]
-	return second.gap == ":" && isQuote(byteAt(l.text, first.from-1)) && isQuote(byteAt(l.text, skip(l.text, second.to, isBackslash)))
+// isInGoValue reports whether piece i is in a printed struct or map, and not in a quotation there. Such a value has
+// no space after its keys, as in {Name:web Namespace:shop}.
+func (l *line) isInGoValue(i int) bool {
+	const farthest = 400 // bounds the work on a long line
+	from := l.pieces[i].from
+	before := l.text[max(0, from-farthest):from]
+	unquoted := before[strings.LastIndexAny(before, "\"'`")+1:]
+	return strings.ContainsAny(unquoted, "{}") || strings.Contains(unquoted, "map[")
 }
-
-func isQuote(c byte) bool { return c == '"' || c == '\'' || c == '`' }
 
 // listEnd returns where the values end that the label at piece i announces, or 0 for a single one.
 func (l *line) listEnd(i int, at position) int {

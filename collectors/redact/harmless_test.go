@@ -22,6 +22,12 @@ parsing "«Server-Room-73»": invalid syntax
 line 7: cannot unmarshal !!str '«Gr8pump»' into config.BasicAuth
 cannot unmarshal !!str 'app:«lantern»' into config.BasicAuth
 cannot log in with ops:«Gr8pump» or with the type «Lantern7»
+cannot log in with ops:«gr8pump» now
+{"error":"cannot log in with ops:«gr8pump» now"}
+invalid value 'app:«quixbar»:extra' for auth
+Failed to pull image "myapp:latst": not found
+User "oidc:jdoe" cannot list resource "pods"
+cannot sync {Name:quixbar Namespace:zorblat}
 login failed: user=ops wachtwoord=«lantern» host=db1
 login failed: user=ops wachtwoord=«master» host=db1
 invalid proxy address "ops:«master»@proxy.example.com": parse error
