@@ -24,6 +24,8 @@ type line struct {
 	text   string
 	lower  string // text in lower case, once it is needed
 	pieces []piece
+	// isAboutLogin says that A/B may be a user and a password, as Oracle writes them.
+	isAboutLogin bool
 }
 
 // A position is what the pieces before a piece say about it.
@@ -42,6 +44,7 @@ func (l *line) keepHarmless() {
 	if !slices.ContainsFunc(l.pieces, func(p piece) bool { return !p.isKept || isLongNumber(p.text) }) {
 		return
 	}
+	l.isAboutLogin = strings.Contains(l.text, "/") && l.mentionsLogin()
 	var at position
 	for i := range l.pieces {
 		p := &l.pieces[i]
@@ -83,7 +86,7 @@ func (l *line) positionAfter(i int, at position, wasName bool) position {
 	if !wasName && p.isKept {
 		own.label, own.isPlural = labelOf(l.textOf(i-1), p.text)
 	}
-	if next.gap == ":" && own.label != noLabel && own.label != credentialLabel && !l.isInGoValue(i) { // app:X may be a user and a password
+	if own.label != noLabel && own.label != credentialLabel && l.mayBeUser(i) {
 		own = position{}
 	}
 	isInList := strings.Trim(next.gap, `\"' `) == "," || (next.isJoined() && own.label == noLabel)
@@ -101,6 +104,32 @@ func (l *line) positionAfter(i int, at position, wasName bool) position {
 		return position{label: nameLabel, isPlural: true}
 	}
 	return position{}
+}
+
+// mayBeUser reports whether piece i and the next one may be a user and a password, as in app:X.
+func (l *line) mayBeUser(i int) bool {
+	switch next := &l.pieces[i+1]; next.gap {
+	case ":":
+		return !l.isInGoValue(i)
+	case "/": // otherwise KIND/NAME
+		return l.isAboutLogin
+	default:
+		return next.isJoined()
+	}
+}
+
+var loginWords = setOf("auth authenticate authentication credential credentials login logon password sqlplus log+in log+on sign+in")
+
+func (l *line) mentionsLogin() bool {
+	var before string
+	for _, p := range l.pieces {
+		_, word := cutLastWord(p.text)
+		if loginWords[word] || loginWords[before+"+"+word] {
+			return true
+		}
+		before = word
+	}
+	return false
 }
 
 // isInGoValue reports whether piece i is in a printed struct or map, and not in a quotation there. Such a value has
@@ -173,7 +202,9 @@ func (l *line) isHarmlessAt(i int, at label) bool {
 	case at == credentialLabel:
 		isBootstrapTokenID := len(text) == len("abcdef") && isNameLike(text) && l.textOf(i-2) == "token" && l.textOf(i-1) == "ID"
 		return isBootstrapTokenID || (l.isNamespacedName(i) && l.followsKindOfSecret(i))
-	case isHostName(text), isGeneratedName(text), identifier().MatchString(text), l.isNamespacedName(i), l.isInAddress(i), l.isInHeader(i), l.isID(i):
+	case isHostName(text), isGeneratedName(text), identifier().MatchString(text), l.isInAddress(i), l.isInHeader(i), l.isID(i):
+		return true
+	case l.isNamespacedName(i) && (p.gap != "/" || !l.isAboutLogin):
 		return true
 	case strings.HasSuffix(l.text[:p.from], "[ERROR "), strings.HasSuffix(l.text[:p.from], "[WARNING "): // a check of kubeadm
 		return all(text, isName) && byteAt(after, 0) == ']'

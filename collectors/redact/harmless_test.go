@@ -25,6 +25,12 @@ cannot log in with ops:«Gr8pump» or with the type «Lantern7»
 cannot log in with ops:«gr8pump» now
 {"error":"cannot log in with ops:«gr8pump» now"}
 invalid value 'app:«quixbar»:extra' for auth
+invalid value "app/«quixbar»" for auth
+cannot log in as ops/«gr8pump» now
+sqlplus failed for app/«quixbar»
+wombat/quokka: certificate signed by unknown authority
+pod "wombat/quokka" cannot read its credentials
+deployment/quokka and wombat/numbat are not ready
 Failed to pull image "myapp:latst": not found
 User "oidc:jdoe" cannot list resource "pods"
 cannot sync {Name:quixbar Namespace:zorblat}
