@@ -119,9 +119,8 @@ func (f Finding) isShownBy(later report.Finding, rep *report.Report) bool {
 
 // isTrouble reports whether a finding is bad, or is a measurement that its report takes for the cause of a problem.
 func isTrouble(f report.Finding, rep *report.Report) bool {
-	isCause := func(p report.Problem) bool { return p.Check == f.Check && p.Target.Is(f.Target) }
 	isMeasurement := f.Status == checks.Info && !f.Logged && f.Change == nil
-	return f.Status.Bad() || (isMeasurement && slices.ContainsFunc(rep.Problems, isCause))
+	return f.Status.Bad() || (isMeasurement && slices.ContainsFunc(rep.Problems, func(p report.Problem) bool { return hasCause(p, f) }))
 }
 
 const (
@@ -207,10 +206,13 @@ func testReported(f report.Finding, seen Observation) Test {
 	return Test{State: Passes, Text: text, isWork: true}
 }
 
+// hasCause reports whether a finding is the cause of a problem, on its first target or on another.
+func hasCause(p report.Problem, f report.Finding) bool {
+	isAlso := func(a report.Also) bool { return a.Check == f.Check && a.Target.Is(f.Target) }
+	return (p.Check == f.Check && p.Target.Is(f.Target)) || slices.ContainsFunc(p.Also, isAlso)
+}
+
 // lists reports whether a finding is a cause or a symptom of a problem.
 func lists(p report.Problem, f report.Finding) bool {
-	is := func(check checks.ID, target collectors.Target) bool { return check == f.Check && target.Is(f.Target) }
-	return is(p.Check, p.Target) ||
-		slices.ContainsFunc(p.Also, func(a report.Also) bool { return is(a.Check, a.Target) }) ||
-		slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return is(s.Check, s.Target) })
+	return hasCause(p, f) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Check == f.Check && s.Target.Is(f.Target) })
 }

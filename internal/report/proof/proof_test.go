@@ -235,6 +235,24 @@ func TestACauseBelowItsThresholdEndsWithItsSymptoms(t *testing.T) {
 	expect(t, "its symptom has ended", x, at(0).finding("pauses", checks.Info).finding("apply", checks.OK), Fixed, "its summary")
 }
 
+func TestACauseBelowItsThresholdMustEndOnEveryMember(t *testing.T) {
+	stalledOn := func(sinceRepair time.Duration, names ...string) *state {
+		s := at(sinceRepair)
+		for i, name := range names {
+			member := collectors.Target{Component: collectors.Etcd, Name: name}
+			s.Findings = append(s.Findings, report.Finding{Check: "pauses", Target: member, Status: checks.Info, Summary: name + " stalls"})
+			if i == 0 {
+				s.Problems = []report.Problem{{ID: "stalled", Check: "pauses", Target: member, Status: checks.Warning}}
+			} else {
+				s.Problems[0].Also = append(s.Problems[0].Also, report.Also{Check: "pauses", Target: member})
+			}
+		}
+		return s
+	}
+	x := stalledOn(-time.Minute, "cp-2").proof(t)
+	expect(t, "another member now leads the problem", x, stalledOn(0, "cp-1", "cp-2"), NotFixed, "cp-2 stalls")
+}
+
 func TestANodeThatIsNoLongerSeenIsNotFixed(t *testing.T) {
 	before := at(-time.Minute).problem("swap", "host-swap")
 	before.Findings[0].Viewpoint = "cp-2"
