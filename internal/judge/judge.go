@@ -16,7 +16,6 @@
 package judge
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
@@ -99,7 +98,7 @@ func (j Judge) start() time.Time {
 // Diagnose applies the suppressions and diagnoses the other findings, unless they
 // are unchanged since the last call. Passes and the report thus see the same problems.
 func (j Judge) Diagnose(r Result) Result {
-	if r.diagnosedFrom != nil && reflect.DeepEqual(r.diagnosedFrom, r.Findings) {
+	if r.diagnosedFrom != nil && areSame(r.diagnosedFrom, r.Findings) {
 		return r
 	}
 	diagnosis := diagnose.Run{Nodes: r.Entities().Nodes, Healthy: r.LastHealthy(), At: r.Snapshot.At}.Diagnose
