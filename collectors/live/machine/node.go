@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"errors"
@@ -340,7 +341,7 @@ func (s *Source) listeners(n *host.Node) {
 	var failed error
 	for _, f := range [...]string{"tcp", "tcp6"} {
 		// Of ktriage's own network: self is a link to the process that reads it.
-		b, err := readSome(filepath.Join("/proc/self/net", f), 16<<20)
+		b, err := readListening(filepath.Join("/proc/self/net", f))
 		if err != nil {
 			failed = err
 			continue
@@ -364,6 +365,27 @@ func (s *Source) listeners(n *host.Node) {
 		}
 		return strings.Compare(a.Addr, b.Addr)
 	})
+}
+
+// readListening returns the listening sockets of /proc/net/tcp or tcp6. The kernel lists them first,
+// and the connections after them are slow to read on a busy node.
+func readListening(file string) ([]byte, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	const stateColumn, listen = 3, "0A"
+	var table []byte
+	lines := bufio.NewScanner(f)
+	lines.Scan() // the heading
+	for lines.Scan() {
+		if columns := strings.Fields(lines.Text()); len(columns) <= stateColumn || columns[stateColumn] != listen {
+			break
+		}
+		table = append(append(table, lines.Bytes()...), '\n')
+	}
+	return table, lines.Err()
 }
 
 // ownersWithin bounds a look at what all processes have open, which is a matter of
