@@ -22,7 +22,7 @@ var errNotObserved = errors.New("nothing could be observed")
 // pollUntil calls a condition at once and then after each pause, until it is true or fails, or the context ends.
 func (n *Node) pollUntil(ctx context.Context, condition wait.ConditionWithContextFunc) error {
 	const immediate, sliding = true, true
-	return wait.Backoff{Duration: n.poll}.DelayFunc().Until(ctx, immediate, sliding, condition)
+	return n.poll.DelayFunc().Until(ctx, immediate, sliding, condition)
 }
 
 // A healthWatch follows the node after a write, from one view to the next.

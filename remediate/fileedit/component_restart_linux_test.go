@@ -28,6 +28,7 @@ func (r *rig) hasEntries(want int) {
 }
 
 func TestRestartOfAPod(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	original := r.files()
 	r.must(r.fix("manifest kube-scheduler --set-flag v=2"))
@@ -54,6 +55,7 @@ func TestRestartOfAPod(t *testing.T) {
 }
 
 func TestRestartOfAService(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"kubelet", "containerd"} {
 		t.Run(name, func(t *testing.T) {
 			r := newServiceRig(t)
@@ -69,6 +71,7 @@ func TestRestartOfAService(t *testing.T) {
 }
 
 func TestRestartStartsAStoppedKubelet(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	n := r.node()
 	systemctl := n.systemctl
@@ -96,6 +99,7 @@ func TestRestartStartsAStoppedKubelet(t *testing.T) {
 }
 
 func TestTheStartOfTheRuntimeDoesNotWaitForAStoppedKubelet(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	n := r.node()
 	systemctl := n.systemctl
@@ -112,6 +116,7 @@ func TestTheStartOfTheRuntimeDoesNotWaitForAStoppedKubelet(t *testing.T) {
 }
 
 func TestAFailedRestartLeavesNothingUnfinished(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]string{
 		"kube-scheduler": "the restart of kube-scheduler failed: kube-scheduler exited 3 times",
 		"containerd":     "the restart of containerd failed: the job failed",
@@ -130,6 +135,7 @@ func TestAFailedRestartLeavesNothingUnfinished(t *testing.T) {
 }
 
 func TestTheUndoOfAKilledRestartOnlyEndsIt(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"kube-scheduler", "kubelet"} {
 		t.Run(name, func(t *testing.T) {
 			r := newServiceRig(t)
@@ -151,6 +157,7 @@ func TestTheUndoOfAKilledRestartOnlyEndsIt(t *testing.T) {
 }
 
 func TestRestartGuards(t *testing.T) {
+	t.Parallel()
 	const config = "/etc/kubernetes/scheduler.yaml"
 	loseData := func(r *serviceRig) {
 		r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")))

@@ -11,6 +11,7 @@ import (
 )
 
 func TestRenewalRefreshesTheOperatorsCopyOfAdminConf(t *testing.T) {
+	t.Parallel()
 	const admin, copied, comment = pkitest.Etc + "admin.conf", "/root/.kube/config", "# my clusters\n"
 	now := time.Now()
 	login := func(r pkiRig, ca pkitest.Pair, name string, daysLeft int) string {

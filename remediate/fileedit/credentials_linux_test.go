@@ -82,6 +82,7 @@ func (r pkiRig) content(file string) string {
 }
 
 func TestCredentials(t *testing.T) {
+	t.Parallel()
 	const dir, conf = pkitest.Dir, pkitest.Etc + "scheduler.conf"
 	other := pkitest.NewCluster(time.Now().Add(-time.Minute))
 	for name, test := range map[string]struct {
@@ -162,6 +163,7 @@ func TestCredentials(t *testing.T) {
 }
 
 func TestTheSigningKeyIsAddedToThoseThatAreTrusted(t *testing.T) {
+	t.Parallel()
 	const public, private = pkitest.Dir + "sa.pub", pkitest.Dir + "sa.key"
 	r := newPKIRig(t, false)
 	publicOf := func(p pkitest.Pair) string { return pki.JoinKeys(pki.PublicKeysIn([]byte(p.Key))) }
@@ -190,6 +192,7 @@ func TestTheSigningKeyIsAddedToThoseThatAreTrusted(t *testing.T) {
 }
 
 func TestCredentialsKeepAlgorithmAndValidity(t *testing.T) {
+	t.Parallel()
 	const stem = pkitest.Dir + "apiserver-kubelet-client"
 	r := newPKIRig(t, false)
 	private, err := ecdsa.GenerateKey(elliptic.P384(), rand.Reader)
@@ -213,6 +216,7 @@ func TestCredentialsKeepAlgorithmAndValidity(t *testing.T) {
 }
 
 func TestCredentialsRestartEtcdToFinishARotation(t *testing.T) {
+	t.Parallel()
 	r := newPKIRig(t, false)
 	rotated := pkitest.NewCluster(time.Now().Add(-time.Minute))
 	files := rotated.Pairs("cp-1", "127.0.0.1")
@@ -231,6 +235,7 @@ func TestCredentialsRestartEtcdToFinishARotation(t *testing.T) {
 }
 
 func TestCredentialsUndo(t *testing.T) {
+	t.Parallel()
 	const file = pkitest.Dir + "front-proxy-client.crt"
 	r := newPKIRig(t, false)
 	key := r.content(pkitest.Dir + "front-proxy-client.key")
@@ -243,6 +248,7 @@ func TestCredentialsUndo(t *testing.T) {
 }
 
 func TestCredentialsGuards(t *testing.T) {
+	t.Parallel()
 	const dir = pkitest.Dir
 	other := pkitest.NewCA("kubernetes", time.Now().Add(-time.Minute))
 	newCA, _ := json.Marshal(pki.Request{Certs: other.Cert})
@@ -284,6 +290,7 @@ func TestCredentialsGuards(t *testing.T) {
 }
 
 func TestCredentialsKeepQuorum(t *testing.T) {
+	t.Parallel()
 	r := newPKIRig(t, false)
 	r.SetMembers(true, false)
 	r.must(r.Write("/root/etcd-ca.crt", r.Etcd.Cert))

@@ -79,6 +79,7 @@ func TestRenewalStartsAnEtcdThatExitsMeanwhile(t *testing.T) {
 }
 
 func TestRenewalLeavesTheKubeletsCredentialsAlone(t *testing.T) {
+	t.Parallel()
 	r := newPKIRig(t, true)
 	server := strings.TrimPrefix(r.API(), "https://")
 	expiring := func(name, group string) pkitest.Pair {
@@ -111,6 +112,7 @@ func TestRenewalLeavesTheKubeletsCredentialsAlone(t *testing.T) {
 }
 
 func TestRenewalGuards(t *testing.T) {
+	t.Parallel()
 	const dir = pkitest.Dir
 	other := pkitest.NewCA("kubernetes", time.Now().Add(-time.Minute))
 	for want, fault := range map[string]func(pkiRig){
@@ -132,6 +134,7 @@ func TestRenewalGuards(t *testing.T) {
 }
 
 func TestAnInterruptionBringsNoExpiredCertificateBackIntoAnOutage(t *testing.T) {
+	t.Parallel()
 	const file = pkitest.Dir + "apiserver-etcd-client.crt"
 	for name, test := range map[string]struct {
 		validFor                  time.Duration

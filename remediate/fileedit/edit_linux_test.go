@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/internal/edit"
@@ -86,7 +87,8 @@ func (s stages) Write(b []byte) (int, error) {
 func (r *rig) node() *Node {
 	n := Inspect(r.Root)
 	n.Brief, n.HasSuccessor = r.isFirstOfPlan, r.isFirstOfPlan
-	n.steady, n.poll, n.AllowSmall = 0, 50*time.Millisecond, r.allowSmall
+	n.steady, n.AllowSmall = 0, r.allowSmall
+	n.poll = wait.Backoff{Duration: 40 * time.Millisecond, Factor: 1.5, Steps: 6} // a wait that times out needs few views
 	n.maxWait, n.Skip, n.kubeletArgs = 3*time.Second, r.skip, r.kubeletArgs
 	n.kubeletStarted = r.kubeletStarted
 	n.freeBytes = func(context.Context, string) (uint64, error) { return r.freeBytes, r.diskError }
@@ -198,6 +200,7 @@ func (r *rig) unfinished() int {
 }
 
 func TestEditAndUndo(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	before, want := r.files(), r.files()
 	r.at["verifying"] = func() error {
@@ -221,6 +224,7 @@ func TestEditAndUndo(t *testing.T) {
 }
 
 func TestWrongEditsAreRolledBack(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ command, want string }{
 		{"manifest kube-scheduler --append spec.containers[0].command=--crash", "exited 3 times: Error: unknown flag: --crash"},
 		{"manifest kube-scheduler --append spec.containers[0].command=--unready", "500 Internal Server Error: ping failed"},
@@ -250,6 +254,7 @@ func TestWrongEditsAreRolledBack(t *testing.T) {
 }
 
 func TestKilledAtEachStage(t *testing.T) {
+	t.Parallel()
 	for _, stage := range []string{"saved", "applied", "verifying", "restoring", "restored"} {
 		t.Run(stage, func(t *testing.T) {
 			r := newRig(t)
@@ -273,6 +278,7 @@ func TestKilledAtEachStage(t *testing.T) {
 	}
 }
 
+// This test signals its own process, so no other may run beside it.
 func TestInterruptionsRestore(t *testing.T) {
 	signal := func(s syscall.Signal) func() error { return func() error { return syscall.Kill(os.Getpid(), s) } }
 	for name, interrupt := range map[string]func() error{
@@ -293,6 +299,7 @@ func TestInterruptionsRestore(t *testing.T) {
 }
 
 func TestSomeoneElsesChangeIsKept(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	flags := []string{}
 	theirs := func() error {
@@ -315,6 +322,7 @@ func TestSomeoneElsesChangeIsKept(t *testing.T) {
 }
 
 func TestUndoReturnsToABrokenState(t *testing.T) {
+	t.Parallel()
 	for command, broken := range map[string]func(string) string{
 		"--remove-flag crash": func(s string) string { return strings.Replace(s, "--v=1", "--crash", 1) },
 		"--untab":             func(s string) string { return strings.Replace(s, "    - --v=1", "\t- --v=1", 1) },
@@ -330,6 +338,7 @@ func TestUndoReturnsToABrokenState(t *testing.T) {
 }
 
 func TestCopies(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	want := r.files()
 	r.must(r.Write(manifests+"kube-scheduler.old", r.Manifest("kube-scheduler", "--stale")))
@@ -353,6 +362,7 @@ func TestCopies(t *testing.T) {
 }
 
 func TestALinkStays(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	const real = "/etc/kubernetes/real.yaml"
 	r.must(errors.Join(os.Rename(r.Root+scheduler, r.Root+real), os.Symlink("../real.yaml", r.Root+scheduler)))
@@ -363,6 +373,7 @@ func TestALinkStays(t *testing.T) {
 }
 
 func TestEtcdIsNotRestartedBesideAMemberThatCannotVote(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	for want, standing := range map[string]nodetest.Standing{
@@ -378,6 +389,7 @@ func TestEtcdIsNotRestartedBesideAMemberThatCannotVote(t *testing.T) {
 }
 
 func TestEtcdKeepsQuorum(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	const command = "manifest etcd --set-flag v=2"
 	r.fails(r.fix(command), "--allow-single-member")
@@ -402,6 +414,7 @@ func TestEtcdKeepsQuorum(t *testing.T) {
 }
 
 func TestTheBackOffOfADependentEndsWithTheRepair(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash", "--outage=kube-apiserver")))
 	exited := r.Container("kube-apiserver")
@@ -412,6 +425,7 @@ func TestTheBackOffOfADependentEndsWithTheRepair(t *testing.T) {
 }
 
 func TestADependencyThatWasDown(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")),
 		r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", "--crash", "--unready"))))
@@ -421,6 +435,7 @@ func TestADependencyThatWasDown(t *testing.T) {
 }
 
 func TestAKubeconfigRestartsOnlyItsReader(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	reader, other := r.Container("kube-scheduler"), r.Container("kube-apiserver")
 	r.must(r.fix("kubeconfig scheduler --set-server " + r.API() + "/right"))
@@ -434,6 +449,7 @@ func TestAKubeconfigRestartsOnlyItsReader(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ file, command, want string }{
 		{"", "manifest etcd --set-flag data-dir=/var/lib/etcd/new", "--data-dir would change"},
 		{"", "manifest etcd --set-flag force-new-cluster=true", "--force-new-cluster would change"},
@@ -464,12 +480,14 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestAMemberWithoutDataIsNotStarted(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
 	r.fails(r.fix("manifest etcd --remove-flag crash"), "as a new, empty cluster")
 }
 
 func TestAProcessThatHasLostAFileIsNotRestarted(t *testing.T) {
+	t.Parallel()
 	const keys, policy = "encryption-provider-config=/etc/kubernetes/keys.yaml", "audit-policy-file=/etc/kubernetes/audit.yaml"
 	for _, c := range []struct {
 		pod, lost, command string

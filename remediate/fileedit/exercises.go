@@ -133,7 +133,7 @@ func storesIn(apiServer, member *content.Pod) bool {
 func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	e.began = time.Now()
 	e.podsBefore, _ = e.runningPods(ctx) // without them, no loss can be reported
-	e.session = exercise.Session{Poll: 2 * e.node.poll, MaxWait: e.node.maxWait, Note: e.node.Note}
+	e.session = exercise.Session{Poll: 2 * e.node.poll.Duration, MaxWait: e.node.maxWait, Note: e.node.Note}
 	names := e.exercisePlan(d).Names()
 	if d == txn.Back { // the undo of a repair is allowed to break again what that repaired
 		names = e.exercisePlan(d).Required

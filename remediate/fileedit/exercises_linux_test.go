@@ -12,6 +12,7 @@ import (
 
 // Each of these edits leaves every process running and every probe passing.
 func TestAnEditThatBreaksAFunctionIsRolledBack(t *testing.T) {
+	t.Parallel()
 	for command, want := range map[string]string{
 		"manifest kube-apiserver --set-flag authorization-mode=RBAC":        "the kubelet cannot read its Node: HTTP 403",
 		"manifest kube-apiserver --set-flag authorization-mode=AlwaysAllow": "a user without any role may delete nodes",
@@ -36,6 +37,7 @@ func TestAnEditThatBreaksAFunctionIsRolledBack(t *testing.T) {
 }
 
 func TestTheEditedAPIServerIsExercisedBehindALoadBalancer(t *testing.T) {
+	t.Parallel()
 	r, other := newRig(t), newRig(t)
 	for _, file := range []string{"/etc/kubernetes/admin.conf", "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/scheduler.conf"} {
 		text, err := os.ReadFile(other.Root + file)
@@ -46,6 +48,7 @@ func TestTheEditedAPIServerIsExercisedBehindALoadBalancer(t *testing.T) {
 }
 
 func TestAnAlarmThatOutlastsTheRestoreIsReported(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall = true
 	err := r.fix("manifest etcd --set-flag fill=true")
@@ -63,6 +66,7 @@ func TestAnAlarmThatOutlastsTheRestoreIsReported(t *testing.T) {
 }
 
 func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
+	t.Parallel()
 	const raise = "manifest kube-scheduler --set-flag kube-api-qps=100"
 	standby := func(r *rig) { r.SetLeader("cp-2") }
 	withFlag := func(pod string, flags ...string) func(*rig) {
@@ -117,6 +121,7 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 }
 
 func TestThePreviewAnnouncesTheExercises(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.runner.Confirm = func(context.Context) bool { return false }
 	r.fails(r.fix("manifest kube-apiserver --set-flag api-audiences=vault"), "not confirmed")
@@ -125,12 +130,14 @@ func TestThePreviewAnnouncesTheExercises(t *testing.T) {
 }
 
 func TestAnImageThatRanOnDataIsNotRestored(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.Write(manifests+"db.yaml", r.Manifest("db")))
 	r.fails(r.fix("manifest db --set-image db:2 --append spec.containers[0].command=--crash"), "NOT restored: the new image of db has run")
 }
 
 func TestTheBackOffAfterALostLeaseRollsNothingBack(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	before := r.Container("kube-scheduler")
 	r.must(r.fix("manifest kube-apiserver --set-flag outage=kube-scheduler"))
@@ -140,6 +147,7 @@ func TestTheBackOffAfterALostLeaseRollsNothingBack(t *testing.T) {
 }
 
 func TestAHigherQuotaIsVerifiedDuringTheAlarm(t *testing.T) {
+	t.Parallel()
 	r, verified := newRig(t), false
 	r.allowSmall, r.runner.OnVerified = true, func() { verified = true }
 	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--fill")))

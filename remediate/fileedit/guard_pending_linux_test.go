@@ -34,6 +34,7 @@ func withProcess(n *Node, role host.Role, started time.Time) *Node {
 }
 
 func TestRestartOfAStoppedKubeletKeepsEtcdsData(t *testing.T) {
+	t.Parallel()
 	const file = manifests + "etcd.yaml"
 	for _, tt := range []struct{ name, from, to, want string }{
 		{"force", "--v=1", "--force-new-cluster", "--force-new-cluster"},
@@ -61,6 +62,7 @@ var (
 )
 
 func TestAChangedManifestWithTheSameDataLetsTheKubeletStart(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t, kubeletDropIn, "# fatal\n", "/proc/7/root/var/lib/unused", "")
 	r.must(os.Symlink(r.Root+"/var/lib/etcd", r.Root+"/proc/7/root/var/lib/etcd"))
 	n := r.node()
@@ -71,6 +73,7 @@ func TestAChangedManifestWithTheSameDataLetsTheKubeletStart(t *testing.T) {
 }
 
 func TestAnOldEncryptionFileThatWasMovedInIsPending(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t, "/root/old.yaml", keysText)
 	lastYear := time.Now().AddDate(-1, 0, 0)
 	r.must(os.Chtimes(r.Root+"/root/old.yaml", lastYear, lastYear))
@@ -97,6 +100,7 @@ const (
 )
 
 func TestRestartKeepsEncryptionKeys(t *testing.T) {
+	t.Parallel()
 	const reload = "--" + encryption + "-automatic-reload"
 	earlier := time.Now().Add(-time.Hour)
 	later := time.Now().Add(time.Hour)
@@ -120,6 +124,7 @@ func TestRestartKeepsEncryptionKeys(t *testing.T) {
 }
 
 func TestRenewalChecksWhatItRestarts(t *testing.T) {
+	t.Parallel()
 	for text, want := range map[string]string{
 		"kind: [\n": "keys.yaml cannot be parsed",
 		keysText:    "has changed since kube-apiserver started",
@@ -146,6 +151,7 @@ func TestRenewalChecksWhatItRestarts(t *testing.T) {
 }
 
 func TestRestartNeedsLoadableCredentials(t *testing.T) {
+	t.Parallel()
 	t.Run("pod", func(t *testing.T) {
 		r := newPKIRig(t, false)
 		r.previewGives(r.node(), restartOf("kube-apiserver"), "")
@@ -168,6 +174,7 @@ func TestRestartNeedsLoadableCredentials(t *testing.T) {
 }
 
 func TestRestartAndRenewalNeedAFinishedJournal(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	for want, edits := range map[string]*host.Edits{
 		"cannot be read": nil,

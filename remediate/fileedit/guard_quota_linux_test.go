@@ -7,6 +7,7 @@ import (
 )
 
 func TestAHigherQuotaNeedsRoomOnTheDisk(t *testing.T) {
+	t.Parallel()
 	const gib = 1 << 30
 	const raise, lower = "manifest etcd --set-flag quota-backend-bytes=8589934592", "manifest etcd --set-flag quota-backend-bytes=3758096384"
 	for name, tt := range map[string]struct {
@@ -33,6 +34,7 @@ func TestAHigherQuotaNeedsRoomOnTheDisk(t *testing.T) {
 }
 
 func TestAFullDiskDoesNotStopTheUndoOfALowerQuota(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall, r.freeBytes = true, 1
 	r.must(r.Write(database, ""))
@@ -41,6 +43,7 @@ func TestAFullDiskDoesNotStopTheUndoOfALowerQuota(t *testing.T) {
 }
 
 func TestFreeBytesMeasuresADisk(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if free, err := freeBytes(t.Context(), dir); err != nil || free == 0 {
 		t.Errorf("got %d, %v", free, err)

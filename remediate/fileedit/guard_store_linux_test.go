@@ -63,6 +63,7 @@ func (r *rig) storeIn(servers string, flags ...string) {
 }
 
 func TestAnAPIServerKeepsItsObjects(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Etcd)
 	const lease = "/registry/leases/kube-node-lease/cp-1"
 	snapshot := []string{"/registry/deployments/shop/web", "spec", "/registry/minions/cp-1", "node", "/registry/pods/shop/web", "uid: web-uid", lease, "1"}
@@ -105,6 +106,7 @@ func TestAnAPIServerKeepsItsObjects(t *testing.T) {
 }
 
 func TestAnAPIServerIsNotStartedOnUnknownData(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Etcd)
 	const repair = "manifest kube-apiserver --remove-flag crash"
 	// The API server's address is closed, so only the node's own member or its file can answer.
@@ -143,6 +145,7 @@ func TestAnAPIServerIsNotStartedOnUnknownData(t *testing.T) {
 }
 
 func TestWhatLastRanIsReadFromEtcd(t *testing.T) {
+	t.Parallel()
 	tier.Need(t, tier.Etcd)
 	const pod = "/registry/pods/kube-system/a"
 	server, _ := startEtcd(t, pod, "old", pod, "new", "/registry/secrets/b", "old", "/registry/secrets/a", "new")

@@ -9,6 +9,7 @@ import (
 )
 
 func TestAHangingPartIsWaitedForTwiceAndSeenToRecover(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var h hangList
 		recovered := make(chan struct{})

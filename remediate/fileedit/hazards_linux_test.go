@@ -20,6 +20,7 @@ func makeBare(pod *corev1.Pod) {
 }
 
 func TestAnEditThatCanLoseDataIsRefused(t *testing.T) {
+	t.Parallel()
 	const env = " --append spec.containers[0].env="
 	for command, refusal := range map[string]string{
 		"manifest etcd --set-flag unsafe-no-fsync=true":                                   "loses acknowledged writes",
@@ -52,6 +53,7 @@ func TestAnEditThatCanLoseDataIsRefused(t *testing.T) {
 }
 
 func TestPodsWithSomethingToLoseAreNotPutAtRisk(t *testing.T) {
+	t.Parallel()
 	const evicts, restarts = "kubelet-config --set topologyManagerPolicy=restricted", "kubelet-config --set cgroupsPerQOS=false"
 	for _, c := range []struct {
 		name             string
@@ -88,6 +90,7 @@ func TestPodsWithSomethingToLoseAreNotPutAtRisk(t *testing.T) {
 }
 
 func TestTheSettingThatStopsTheKubeletCanBeRepaired(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.AlterPod(makeBare)
 	closed, err := testport.Addr()
@@ -105,6 +108,7 @@ func TestTheSettingThatStopsTheKubeletCanBeRepaired(t *testing.T) {
 }
 
 func TestARestartLoadsNoHarmfulEditMadeByHand(t *testing.T) {
+	t.Parallel()
 	for line, refusal := range map[string]string{
 		"maxPods: 2": "would take 2 pods", "topologyManagerPolicy: restricted": "topologyManagerPolicy", "maxPods: 200": "",
 	} {
@@ -119,6 +123,7 @@ func TestARestartLoadsNoHarmfulEditMadeByHand(t *testing.T) {
 }
 
 func TestTheKubeletIsNotPointedAtAnotherCluster(t *testing.T) {
+	t.Parallel()
 	r, other := newRig(t), newRig(t)
 	r.previews("kubeconfig kubelet --set-server "+other.API(), "")
 	other.AlterPod(func(p *corev1.Pod) { p.UID = "other" })
@@ -133,6 +138,7 @@ func (r *rig) trustOwnCA() {
 }
 
 func TestAKubeletIsNotPointedAtAnUnknownCluster(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	edit := "kubeconfig kubelet --set-server " + r.API() + "/wrong"
 	r.previews(edit, "a kubelet that connects to another cluster deletes its pods")
@@ -141,6 +147,7 @@ func TestAKubeletIsNotPointedAtAnUnknownCluster(t *testing.T) {
 }
 
 func TestEtcdStartsOnlyWithKnownDataAndVersion(t *testing.T) {
+	t.Parallel()
 	const repair = "manifest etcd --remove-flag crash"
 	for _, c := range []struct{ name, old, new, command, refusal string }{
 		{"an image without a version", "", "", "manifest etcd --set-image etcd:latest", "the version of etcd:latest is unknown"},
@@ -159,6 +166,7 @@ func TestEtcdStartsOnlyWithKnownDataAndVersion(t *testing.T) {
 }
 
 func TestEncryptionKeysAreKept(t *testing.T) {
+	t.Parallel()
 	key := func(name, letter string) string {
 		return fmt.Sprintf("{aescbc: {keys: [{name: %s, secret: %s}]}}", name, strings.Repeat(letter, 32))
 	}
@@ -193,6 +201,7 @@ func TestEncryptionKeysAreKept(t *testing.T) {
 }
 
 func TestARollbackSaysWhatWasLost(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.Write(scratchFile, "42"))
 	r.at["applied"] = func() error {
@@ -207,6 +216,7 @@ func TestARollbackSaysWhatWasLost(t *testing.T) {
 }
 
 func TestAWriteIsAsLargeAsWhatTheKubeletWrites(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall = true
 	r.AlterPod(func(p *corev1.Pod) { p.Annotations = map[string]string{"notes": strings.Repeat("x", 9000)} })

@@ -19,6 +19,7 @@ import (
 )
 
 func TestARestoreDoesNotCostQuorum(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.runner.Timeout = 3 * time.Second
@@ -34,6 +35,7 @@ func TestARestoreDoesNotCostQuorum(t *testing.T) {
 }
 
 func TestARestoreWithoutTheMemberList(t *testing.T) {
+	t.Parallel()
 	for health, want := range map[string]string{
 		"/true":  "NOT restored: cannot tell whether etcd keeps quorum",
 		"/false": "the previous state is back", // the member is cut off, so it has no vote to lose
@@ -49,6 +51,7 @@ func TestARestoreWithoutTheMemberList(t *testing.T) {
 
 // The peer and client ports fail alike if they reject the peer certificate on disk. The member still votes.
 func TestAnUndoSparesAMemberThatItCannotAsk(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	rejects := httptest.NewUnstartedServer(nil)
@@ -73,6 +76,7 @@ func TestAnUndoSparesAMemberThatItCannotAsk(t *testing.T) {
 }
 
 func TestEncryptionIsNotRestoredAway(t *testing.T) {
+	t.Parallel()
 	const encrypt = "manifest kube-apiserver --set-flag encryption-provider-config=/etc/kubernetes/keys.yaml"
 	r := newRig(t)
 	r.must(r.Write("/etc/kubernetes/keys.yaml", "keys"))
@@ -90,6 +94,7 @@ func TestEncryptionIsNotRestoredAway(t *testing.T) {
 }
 
 func TestNoMemberStartsWithForceNewCluster(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--force-new-cluster")))
@@ -102,6 +107,7 @@ func TestNoMemberStartsWithForceNewCluster(t *testing.T) {
 }
 
 func TestARunningMemberKeepsItsMinorVersion(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd"), "example", "etcd:3.5.16-0", 1)))
@@ -110,6 +116,7 @@ func TestARunningMemberKeepsItsMinorVersion(t *testing.T) {
 }
 
 func TestAnotherManifestsDirectoryStartsNoEmptyMember(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall = true
 	r.must(errors.Join(r.Write("/etc/pods/etcd.yaml", r.Manifest("etcd")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
@@ -117,6 +124,7 @@ func TestAnotherManifestsDirectoryStartsNoEmptyMember(t *testing.T) {
 }
 
 func TestAnUndoStartsNoEmptyMember(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.must(r.fix("manifest etcd --set-flag v=2"))
@@ -126,6 +134,7 @@ func TestAnUndoStartsNoEmptyMember(t *testing.T) {
 }
 
 func TestNoCopyOrKubeletStartsAMemberWithForceNewCluster(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.must(r.Write(manifests+"etcd.bak", r.Manifest("etcd", "--force-new-cluster")))
@@ -137,6 +146,7 @@ func TestNoCopyOrKubeletStartsAMemberWithForceNewCluster(t *testing.T) {
 }
 
 func TestAKubeletIsRestoredBesideAMemberWithoutData(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
 	r.runner.Timeout = 2 * time.Second
@@ -149,6 +159,7 @@ func TestAKubeletIsRestoredBesideAMemberWithoutData(t *testing.T) {
 }
 
 func TestAnUndoKeepsTheMinorVersion(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.SetMembers(true, true)
 	r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd", "--crash"), "example", "etcd:3.5.16-0", 1)))
@@ -157,6 +168,7 @@ func TestAnUndoKeepsTheMinorVersion(t *testing.T) {
 }
 
 func TestAnotherManifestsDirectoryKeepsTheMembersData(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall = true
 	r.must(r.Write("/var/lib/old/member/wal/0.wal", ""))
@@ -165,6 +177,7 @@ func TestAnotherManifestsDirectoryKeepsTheMembersData(t *testing.T) {
 }
 
 func TestOtherKeysAtTheSamePathAreNotRestoredAway(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(errors.Join(r.Write("/var/lib/etcd/keys.yaml", "old"), r.Write("/etc/keys/keys.yaml", "new")))
 	r.must(r.Write(manifests+"kube-apiserver.yaml", r.Manifest("kube-apiserver", "--encryption-provider-config=/var/lib/etcd/keys.yaml")))
@@ -175,6 +188,7 @@ func TestOtherKeysAtTheSamePathAreNotRestoredAway(t *testing.T) {
 }
 
 func TestARepairThatUncoversTheNextFaultIsKept(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.Write(scheduler, r.Manifest("kube-scheduler", "--first", "--crash")))
 	r.must(r.fix("manifest kube-scheduler --remove-flag first"))

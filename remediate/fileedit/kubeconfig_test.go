@@ -11,6 +11,7 @@ import (
 )
 
 func TestAUnitThatReadsAnEditedKubeconfigIsNamed(t *testing.T) {
+	t.Parallel()
 	const file = "/etc/kubernetes/scheduler.conf"
 	node := &Node{found: host.Node{Units: []host.Unit{
 		{Role: host.Scheduler, Name: "scheduler.service", Args: []string{"kube-scheduler", "--kubeconfig=" + file}},

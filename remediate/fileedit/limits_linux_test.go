@@ -19,6 +19,7 @@ func (r *rig) previews(command, refusal string) {
 }
 
 func TestALimitBelowPresentUseIsRefused(t *testing.T) {
+	t.Parallel()
 	for command, refusal := range map[string]string{
 		"manifest etcd --set-flag quota-backend-bytes=800000":          "the quota would be 0.76 MiB and the database file has 3072.00 MiB",
 		"manifest etcd --remove-flag quota-backend-bytes":              "the quota would be 2048.00 MiB",
@@ -44,6 +45,7 @@ func TestALimitBelowPresentUseIsRefused(t *testing.T) {
 }
 
 func TestAnUndoKeepsALimitThatIsNowNeeded(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.allowSmall = true
 	r.must(r.fix("manifest etcd --set-flag quota-backend-bytes=8000000000"))
@@ -53,6 +55,7 @@ func TestAnUndoKeepsALimitThatIsNowNeeded(t *testing.T) {
 }
 
 func TestARestoreKeepsALimitThatIsNowNeeded(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.fix("kubelet-config --set maxPods=5"))
 	r.at["verifying"] = func() error { return r.Write(manifests+"sixth.yaml", r.Manifest("sixth")) }
@@ -60,12 +63,14 @@ func TestARestoreKeepsALimitThatIsNowNeeded(t *testing.T) {
 }
 
 func TestTheFirstEvictionThresholdDropsTheDefaults(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.previews(`kubelet-config --set evictionHard["memory.available"]=1Mi`, "")
 	r.says("no hard eviction threshold for imagefs.available, imagefs.inodesFree, nodefs.available, nodefs.inodesFree:")
 }
 
 func TestAnOverriddenSettingIsRefused(t *testing.T) {
+	t.Parallel()
 	for command, refusal := range map[string]string{
 		"kubelet-config --set maxPods=200":                            "the kubelet's flag --max-pods=110 overrides it",
 		"kubelet-config --set maxPods=110":                            "",
@@ -94,6 +99,7 @@ func TestAnOverriddenSettingIsRefused(t *testing.T) {
 }
 
 func TestACorrectedQuotaIsComparedWithTheDatabase(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--quota-backend-bytes=2Gi")))
 	r.must(r.Write(database, ""))

@@ -41,6 +41,7 @@ func correcting(kind edit.Kind, name string, fileType host.FileType, file, text 
 }
 
 func TestADeletedManifestComesBackAsItLastRan(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	r.ranWith(r.Manifest("kube-scheduler", "--kube-api-qps=200"))
 	r.must(os.Remove(r.Root + scheduler))
@@ -51,6 +52,7 @@ func TestADeletedManifestComesBackAsItLastRan(t *testing.T) {
 }
 
 func TestADeletedManifestDoesNotComeBackUnprotected(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t)
 	r.must(os.Rename(r.Root+apiServerManifest, r.Root+"/etc/kubernetes/old.yaml"))
 	r.must(os.Chtimes(r.Root+"/etc/kubernetes/old.yaml", time.Time{}, time.Now().Add(-time.Hour)))
@@ -67,6 +69,7 @@ func TestADeletedManifestDoesNotComeBackUnprotected(t *testing.T) {
 }
 
 func TestACorrectedManifestIsGuarded(t *testing.T) {
+	t.Parallel()
 	const flag = "--etcd-servers-overrides=/pods#http://a"
 	r := newServiceRig(t)
 	corrected := r.Manifest("kube-apiserver", flag)
@@ -80,6 +83,7 @@ func TestACorrectedManifestIsGuarded(t *testing.T) {
 }
 
 func TestACorrectedKubeletConfigurationIsGuarded(t *testing.T) {
+	t.Parallel()
 	const line = "podLogsDir: /var/lib/etcd\n"
 	r := newServiceRig(t)
 	good := r.text(kubeletFile)
@@ -88,6 +92,7 @@ func TestACorrectedKubeletConfigurationIsGuarded(t *testing.T) {
 }
 
 func TestALostKubeletConfigurationNeedsACopyFromItsLastRun(t *testing.T) {
+	t.Parallel()
 	const socket = "/var/lib/kubelet/pod-resources/kubelet.sock"
 	r := newServiceRig(t, socket, "")
 	r.must(os.Chtimes(r.Root+socket, time.Time{}, time.Now().Add(-time.Minute)))
@@ -102,6 +107,7 @@ func TestALostKubeletConfigurationNeedsACopyFromItsLastRun(t *testing.T) {
 }
 
 func TestTheRootCAMustVerifyTheAPIServer(t *testing.T) {
+	t.Parallel()
 	const name, pki = "kube-controller-manager", "/etc/kubernetes/pki/"
 	r := newPKIRig(t, false)
 	r.must(r.Write(manifests+name+".yaml", r.Manifest(name, "--root-ca-file="+pki+"ca.crt")))
@@ -111,6 +117,7 @@ func TestTheRootCAMustVerifyTheAPIServer(t *testing.T) {
 }
 
 func TestKeepingAnEditOfAUnitPrintsTheReload(t *testing.T) {
+	t.Parallel()
 	r := newServiceRig(t, kubeletDropIn, "[Service]\nUser=fatal\n")
 	r.must(r.revert(serviceFile("kubelet", edit.SetDirective, "User=")))
 	entry := r.last()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/shirou/gopsutil/v3/disk"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
@@ -47,10 +48,11 @@ type Node struct {
 	socket                 string    // of the container runtime
 
 	// steady is how long everything must stay healthy. A leader that cannot renew its lease exits after 10s.
-	steady, poll time.Duration
-	stuckAfter   time.Duration
-	maxWait      time.Duration // for an exercise to pass; 0 leaves that to the exercise
-	systemctl    func(context.Context, ...string) (string, error)
+	steady     time.Duration
+	poll       wait.Backoff
+	stuckAfter time.Duration
+	maxWait    time.Duration // for an exercise to pass; 0 leaves that to the exercise
+	systemctl  func(context.Context, ...string) (string, error)
 
 	unitJournal func(ctx context.Context, unit string) []byte
 	diskUsage   func(ctx context.Context, path string) (*disk.UsageStat, error) // nil, except in tests
@@ -69,7 +71,7 @@ func Inspect(root string) *Node {
 	n := &Node{
 		root:       etcdnode.Root(root),
 		steady:     10 * time.Second,
-		poll:       time.Second,
+		poll:       wait.Backoff{Duration: time.Second},
 		stuckAfter: stuckAfter,
 		freeBytes:  freeBytes,
 		lastValue:  store.lastValue,

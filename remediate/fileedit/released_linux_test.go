@@ -13,6 +13,7 @@ import (
 // Each archive has a release's journal and the edited files, as they were when the verification began.
 // The test is here and not in internal/dev/compat, because only the rig can stand in for systemd.
 func TestUnfinishedEditsOfReleasesAreUndone(t *testing.T) {
+	t.Parallel()
 	archives, _ := filepath.Glob("../../internal/dev/compat/testdata/*/file-edits/*.txtar")
 	if len(archives) == 0 {
 		t.Fatal("no edits were found")

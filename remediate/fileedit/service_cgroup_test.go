@@ -11,6 +11,7 @@ import (
 )
 
 func TestSystemdCgroupIsSetWhereContainerdReadsIt(t *testing.T) {
+	t.Parallel()
 	const (
 		v1, v2, v3 = "plugins.cri.containerd", `plugins."io.containerd.grpc.v1.cri".containerd`, `plugins."io.containerd.cri.v1.runtime".containerd`
 		runc       = ".runtimes.runc]\nruntime_type = 'io.containerd.runc.v2'\n"

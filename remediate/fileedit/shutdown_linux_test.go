@@ -20,6 +20,7 @@ func TestAnAPIServerThatCannotFinishItsShutdownIsKilled(t *testing.T) {
 }
 
 func TestAShutdownThatMayLoseSomethingIsNotCutShort(t *testing.T) {
+	t.Parallel()
 	for name, flags := range map[string][]string{
 		"buffered audit events": {"--lingers", closedPort, "--audit-log-mode=batch"},
 		"a delay on purpose":    {"--lingers", closedPort, "--shutdown-delay-duration=70s"},

@@ -55,6 +55,7 @@ func TestAKubeletIsNotRestartedIntoAnotherChange(t *testing.T) {
 }
 
 func TestAKubeletIsRestartedOnlyIfThatRisksNothing(t *testing.T) {
+	t.Parallel()
 	for name, prepare := range map[string]func(*rig){
 		"it has registered its node": func(r *rig) {
 			r.kubeletLog += `I0104 02:00:07.000000 1 kubelet_node_status.go:78] "Successfully registered node" node="cp-1"` + "\n"

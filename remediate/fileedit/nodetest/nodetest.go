@@ -50,6 +50,13 @@ type Node struct {
 
 	clientPorts []*member
 	standings   map[int]Standing
+	manifests   map[string]manifest // by their text
+}
+
+// A manifest is a parsed file. It has no pod if the file is invalid.
+type manifest struct {
+	*content.Pod
+	canonical string
 }
 
 type pod struct {
@@ -78,7 +85,7 @@ func Start(root string, names ...string) (*Node, error) {
 	go server.Serve(l)
 	n.web = httptest.NewServer(n)
 	n.Close = func() { server.Stop(); n.web.Close(); n.api.Close(); n.closeClientPorts() }
-	n.standings = map[int]Standing{}
+	n.standings, n.manifests = map[int]Standing{}, map[string]manifest{}
 	kubeconfig := "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: " + n.api.URL +
 		"\ncontexts:\n- {name: c, context: {cluster: c, user: u}}\ncurrent-context: c\nusers:\n- {name: u, user: {token: hunter2}}\n"
 	for file, text := range map[string]string{
@@ -201,8 +208,15 @@ func (n *Node) sync() {
 	wanted := map[string]*pod{}
 	for _, file := range files {
 		b, _ := os.ReadFile(file)
-		if p, err := content.ParsePod(b); err == nil {
-			wanted[p.Name] = &pod{Pod: p, source: file + p.String()}
+		m, isParsed := n.manifests[string(b)]
+		if !isParsed {
+			if p, err := content.ParsePod(b); err == nil {
+				m = manifest{p, p.String()}
+			}
+			n.manifests[string(b)] = m
+		}
+		if m.Pod != nil {
+			wanted[m.Name] = &pod{Pod: m.Pod, source: file + m.canonical}
 		}
 	}
 	for name, p := range wanted {

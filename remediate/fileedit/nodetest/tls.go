@@ -6,6 +6,8 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -21,7 +23,8 @@ func startTLS(h http.Handler) (*httptest.Server, error) {
 		return nil, err
 	}
 	s := httptest.NewUnstartedServer(h)
-	s.TLS = &tls.Config{Certificates: []tls.Certificate{cert}}
+	s.TLS = &tls.Config{Certificates: []tls.Certificate{cert}, CurvePreferences: []tls.CurveID{tls.X25519}, SessionTicketsDisabled: true}
+	s.Config.ErrorLog = log.New(io.Discard, "", 0) // a probe of the port ends no handshake
 	s.StartTLS()
 	return s, nil
 }
