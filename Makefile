@@ -27,7 +27,7 @@ size: build
 	@size=$$(gzip -c $(BIN) | wc -c); echo "$(BIN): $$size gzipped bytes of at most $(MAXSIZE)"; test $$size -le $(MAXSIZE)
 
 # These tags leave out the test files whose imports are slow to compile. A -tags flag replaces the tags of GOFLAGS.
-LIGHT := -tags=grpcnotrace,noetcd,nobrowser,nooracle
+LIGHT := -tags=grpcnotrace,noetcd,nobrowser,nooracle,noslow
 
 ## Vet and test the packages that were edited since the commit SINCE, and replay one golden report for each kind of problem.
 SINCE ?= HEAD
@@ -46,12 +46,12 @@ check:
 
 ## Run the tests that need only Go or, with ALL_TIERS=1, those of every tier.
 ## TESTFLAGS is passed to go test, here and in the other test targets.
-# The packages that take longest start first. They mostly wait, so a third one runs beside them.
+# The packages that take longest start first. They mostly wait, so one more package runs than there are CPUs.
 # Fewer collections of garbage save CPU time, but the other tiers have tests that measure the heap.
 TESTFLAGS ?=
 ALL_TIERS ?=
 test:
-	$(if $(ALL_TIERS),,GOGC=400) $(GO) test -timeout 40m -p 3 $(TESTFLAGS) $(if $(ALL_TIERS),./internal/integration,-short $(LIGHT)) ./remediate/fileedit ./cmd/ktriage ./...
+	$(if $(ALL_TIERS),,GOGC=400) $(GO) test -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS) $(if $(ALL_TIERS),./internal/integration,-short $(LIGHT)) ./remediate/fileedit ./cmd/ktriage ./...
 
 ## Run everything that is too slow for CI. A failed suite does not stop the next.
 .PHONY: test-long
@@ -133,7 +133,7 @@ lint: COSTLY := go.etcd.io/etcd/server/|github.com/chromedp/|k8s.io/client-go/ku
 lint:
 	@out=$$(gofmt -l cmd checks collectors remediate internal lab); test -z "$$out" || { echo "gofmt: $$out"; exit 1; }
 	$(GO) vet ./...
-	$(GO) vet $(LIGHT) $(call using,etcd|browser|oracle)
+	$(GO) vet $(LIGHT) $(call using,etcd|browser|oracle|slow)
 	@deps=$$($(GO) list $(LIGHT) -deps -test ./...) && ! grep -m1 -E '^($(COSTLY))' <<<"$$deps" || \
 		{ echo "a test file that imports this needs //go:build !noetcd, !nobrowser or !nooracle"; exit 1; }
 	cd lab && $(GO) vet -tags grpcnotrace,kubeadm ./...

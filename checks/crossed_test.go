@@ -1,6 +1,10 @@
-package checks
+package checks_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/ktriage/ktriage/checks"
+)
 
 func TestCrossed(t *testing.T) {
 	for _, tc := range []struct {
@@ -28,7 +32,7 @@ func TestCrossed(t *testing.T) {
 		{"0%", "3.0%", true, true},
 		{"2", "2", true, false},
 	} {
-		if got := (Evidence{Value: tc.value, Limit: tc.limit, Floor: tc.floor}).Crossed(); got != tc.want {
+		if got := (checks.Evidence{Value: tc.value, Limit: tc.limit, Floor: tc.floor}).Crossed(); got != tc.want {
 			t.Errorf("%+v: got %t", tc, got)
 		}
 	}

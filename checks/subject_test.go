@@ -1,8 +1,9 @@
-package checks
+package checks_test
 
 import (
 	"testing"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 )
@@ -30,8 +31,8 @@ func TestSubjectComesFromTheTarget(t *testing.T) {
 		{collectors.Topology, "pod/x", "cp-1", condition.Etcd, "etcd on cp-1"},
 		{collectors.Cluster, "etcd/role/x", "", "", "cluster"},
 	} {
-		v := &Verdict{Target: collectors.Target{Component: tt.component, Name: tt.name, Node: tt.node}}
-		got := new(Check).Complete(Finding(*v.On(tt.observed, ""))).Subject
+		v := &checks.Verdict{Target: collectors.Target{Component: tt.component, Name: tt.name, Node: tt.node}}
+		got := new(checks.Check).Complete(checks.Finding(*v.On(tt.observed, ""))).Subject
 		guessed := got.Kind != condition.RefProcess && got.Program != tt.observed
 		if got.String() != tt.want || guessed {
 			t.Errorf("%s: got %#v, want %q", v.Target, got, tt.want)
@@ -45,8 +46,8 @@ func TestGivenSubjectIsKeptAndCanBeginTheSummary(t *testing.T) {
 		"/etc/x on cp-1":      {Kind: condition.RefFile, Name: "/etc/x", Node: "cp-1"},
 		"PriorityClasses":     {Kind: "PriorityClass"},
 	} {
-		v := &Verdict{Target: collectors.Target{Component: collectors.Etcd}}
-		got := new(Check).Complete(Finding(*v.WithCause("changed").SaidOf(ref)))
+		v := &checks.Verdict{Target: collectors.Target{Component: collectors.Etcd}}
+		got := new(checks.Check).Complete(checks.Finding(*v.WithCause("changed").SaidOf(ref)))
 		if got.Subject != ref || got.Cause != "changed" || got.Summary != want+" changed" {
 			t.Errorf("got %q from %+v, want it to begin with %q", got.Summary, got.Description, want)
 		}

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 // madeUpValues returns a value of each form, with the marks « and » around what has to be masked.
@@ -35,7 +37,7 @@ func TestAValueIsMaskedHoweverItsKeyIsWritten(t *testing.T) {
 	failures := 0
 	for _, quote := range []string{"", "'", `"`, `\"`, "`"} {
 		for _, separator := range []string{": ", ":", " : ", ":\t", "=", " = ", " => ", " := ", " -> "} {
-			for _, surrounding := range surroundings {
+			for _, surrounding := range tier.Sample(surroundings, 4) {
 				for _, value := range madeUpValues(r) {
 					spelled := spellings(keys[r.IntN(len(keys))])
 					key := spelled[r.IntN(len(spelled))]

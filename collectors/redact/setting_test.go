@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
 // spellings writes the words of a key in each naming convention.
@@ -44,9 +46,9 @@ func envelopes(line string) []string {
 // checkSettings compares the redaction of each spelling of a key, in each syntax and envelope, with the text that has want as its value.
 func checkSettings(t *testing.T, key string, syntaxes []string, value, want string) {
 	t.Helper()
-	for _, spelled := range spellings(key) {
+	for _, spelled := range tier.Sample(spellings(key), 3) {
 		for _, syntax := range syntaxes {
-			for _, form := range envelopes(strings.ReplaceAll(syntax, "¤", spelled)) {
+			for _, form := range tier.Sample(envelopes(strings.ReplaceAll(syntax, "¤", spelled)), 2) {
 				in := strings.ReplaceAll(form, "§", value)
 				for _, got := range []string{Quote(in), string(New(false).Document([]byte(in), PlainText))} {
 					if anyStandIn().ReplaceAllString(got, "§") != strings.ReplaceAll(form, "§", want) || Quote(got) != got {

@@ -81,17 +81,21 @@ func testGoldenFiles(t *testing.T, dir, captureDir string, captures []string, te
 // namesBelow lists the files in a directory tree that have the suffix, without the directory and the suffix.
 func namesBelow(t *testing.T, dir, suffix string) []string {
 	t.Helper()
-	var names []string
-	err := fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
+	names, err := findBelow(dir, suffix)
+	if err != nil {
+		t.Fatalf("list %s: %v", dir, err)
+	}
+	return names
+}
+
+func findBelow(dir, suffix string) (names []string, err error) {
+	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
 		if name, ok := strings.CutSuffix(path, suffix); ok {
 			names = append(names, name)
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatalf("list %s: %v", dir, err)
-	}
-	return names
+	return names, err
 }
 
 // goldenText prints each problem with its origins, its other targets, its symptoms indented below their direct

@@ -124,7 +124,7 @@ func TestRecordings(t *testing.T) {
 
 func judgeRecording(t *testing.T, file string, into any) {
 	t.Helper()
-	tier.Need(t, tier.Replay)
+	needCapture(t, file)
 	if err := judged(file, into); err != nil {
 		t.Fatal(err)
 	}

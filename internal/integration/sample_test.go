@@ -3,8 +3,10 @@ package integration
 import (
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/dev/tier"
@@ -13,9 +15,25 @@ import (
 // everyCapture lists the captures below testdata that this run replays, without their suffix.
 // That is all of them in the slow tier, and otherwise one for each kind of problem.
 func everyCapture(t *testing.T) []string {
-	all := namesBelow(t, "testdata", ".tar.gz")
-	if tier.Has(tier.Slow) {
-		return all
+	names, err := sampledCaptures()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Clone(names)
+}
+
+// needCapture skips a test that replays a file which this run leaves out.
+func needCapture(t *testing.T, file string) {
+	tier.Need(t, tier.Replay)
+	if !slices.ContainsFunc(everyCapture(t), func(name string) bool { return captureFile(name) == filepath.ToSlash(file) }) {
+		tier.Need(t, tier.Slow)
+	}
+}
+
+var sampledCaptures = sync.OnceValues(func() ([]string, error) {
+	all, err := findBelow("testdata", ".tar.gz")
+	if err != nil || tier.Has(tier.Slow) {
+		return all, err
 	}
 	type choice struct {
 		name string
@@ -25,7 +43,7 @@ func everyCapture(t *testing.T) []string {
 	for _, name := range all {
 		file, err := os.Stat(captureFile(name))
 		if err != nil {
-			t.Fatal(err)
+			return nil, err
 		}
 		kind := kindOf(name)
 		if best, ok := smallest[kind]; !ok || file.Size() < best.size {
@@ -37,8 +55,8 @@ func everyCapture(t *testing.T) []string {
 		names = append(names, c.name)
 	}
 	slices.Sort(names)
-	return names
-}
+	return names, nil
+})
 
 // kindOf returns the check of a capture's first problem, as its golden file has it. A new capture is a kind of its own.
 func kindOf(name string) string {

@@ -26,6 +26,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live/machine"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/dev/secrettest"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/publish/exporter"
@@ -309,10 +310,13 @@ func TestNoSecretReachesAnyOutput(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(n), 1))
 			all := secrettest.All(r)
 			r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-			if testing.Short() {
-				all = all[:perMessage]
-			}
 			outputs := everyOutput // for the first message
+			if !tier.Has(tier.Slow) {
+				all = all[:perMessage]
+				if n%4 != 0 {
+					outputs = reportAndCapture
+				}
+			}
 			for planted := range slices.Chunk(all, perMessage) {
 				message := "cannot reach " + carrier
 				for _, p := range planted {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/render"
 )
@@ -109,7 +110,7 @@ func TestUpgradeBlockers(t *testing.T) {
 	references := swap{host.NodeURL, `"pod":"kube-scheduler"`, `"pod":"kube-scheduler","references":"secrets"`}
 	requested := swap{"", `group="",removed_release="",resource="endpoints",subresource="",version="v1"`,
 		`group="networking.k8s.io",removed_release="1.37",resource="servicecidrs",subresource="",version="v1beta1"`}
-	for _, c := range []struct {
+	for _, c := range tier.Sample([]struct {
 		name, to string
 		swaps    []swap
 		exit     int
@@ -241,7 +242,7 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"an emulated version", "1.35", []swap{apiServer("emulated-version=1.33")}, 2, "half-finished: kube-apiserver on cp-1 has --emulated-version=1.33"},
 		{"beyond the tables", "1.39", []swap{{"", "containerd://1.", "containerd://2."}}, 3, "1.37 go, 1.38 unknown, 1.39 unknown"},
 		{"a downgrade", "1.33", nil, 2, "1.33 is a downgrade"},
-	} {
+	}, 3) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			exit, got := upgradeTo(t, c.to, upgradable(t, c.swaps...))

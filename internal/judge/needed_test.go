@@ -1,3 +1,5 @@
+//go:build !noslow
+
 package judge_test
 
 import (

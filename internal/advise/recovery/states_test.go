@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/advise/restore"
 	"github.com/ktriage/ktriage/internal/analysis/staticetcd"
+	"github.com/ktriage/ktriage/internal/dev/tier"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -24,7 +25,11 @@ var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // eachWorld calls f for all 512 triples of states, each with two seeded choices of the details.
 func eachWorld(t *testing.T, f func(t *testing.T, w *world)) {
-	for n := range 2 * len(states) * len(states) * len(states) {
+	worlds := make([]int, 2*len(states)*len(states)*len(states))
+	for n := range worlds {
+		worlds[n] = n
+	}
+	for _, n := range tier.Sample(worlds, 5) { // 5 is no factor of the number of states
 		triple := [3]state{states[n%8], states[n/8%8], states[n/64%8]}
 		t.Run(fmt.Sprintf("%s,%s,%s/%d", triple[0], triple[1], triple[2], n), func(t *testing.T) {
 			f(t, newWorld(triple, rand.New(rand.NewPCG(30, uint64(n)))))

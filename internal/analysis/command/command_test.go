@@ -1,11 +1,9 @@
 package command_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/analysis/command"
@@ -103,20 +101,6 @@ func TestACommandNamesWhatTheFindingDoes(t *testing.T) {
 	} {
 		if got, _ := (command.Place{Known: known}).Write(given); got != want {
 			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
-// kubeadms is what is not there, or called otherwise, on other clusters.
-var kubeadms = regexp.MustCompile(`/etc/kubernetes/|component=|tier=control-plane|kubeadm |crictl |-u kubelet|127\.0\.0\.1:2381|\betcdctl `)
-
-// TestWhatDiffersStandsInBraces holds all remedies of all checks to it.
-func TestWhatDiffersStandsInBraces(t *testing.T) {
-	for _, c := range suite.All() {
-		for _, r := range c.Remedies {
-			if m := kubeadms.FindString(r.Command); m != "" {
-				t.Errorf("%s: %q is not the same everywhere: %s", c.ID, m, r.Command)
-			}
 		}
 	}
 }

@@ -71,7 +71,19 @@ type pkg struct {
 	Module     *struct{ Path string }
 }
 
+// listed holds the answers of go list by its arguments. No test here runs in parallel.
+var listed = map[string][]pkg{}
+
 func list(t *testing.T, patterns ...string) []pkg {
+	t.Helper()
+	key := strings.Join(patterns, " ")
+	if listed[key] == nil {
+		listed[key] = goList(t, patterns)
+	}
+	return listed[key]
+}
+
+func goList(t *testing.T, patterns []string) []pkg {
 	t.Helper()
 	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Doc,GoFiles,Export,Imports,Deps,Module"}, patterns...)...)
 	cmd.Dir = root(t)

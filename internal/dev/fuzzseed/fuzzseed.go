@@ -11,12 +11,15 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ktriage/ktriage/internal/dev/tier"
 )
 
-// Add adds the packed inputs of a target to its corpus. A new target has none.
+// Add adds the packed inputs of a target to its corpus, or a sample of them under make test. A new target has none.
 func Add(f *testing.F) {
 	f.Helper()
 	path := filepath.Join("testdata", "seeds", f.Name()+".txt")
@@ -24,7 +27,7 @@ func Add(f *testing.F) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		f.Fatal(err)
 	}
-	for line := range strings.Lines(string(text)) {
+	for _, line := range tier.Sample(slices.Collect(strings.Lines(string(text))), 8) {
 		var values []any
 		for field := range strings.SplitSeq(strings.TrimSpace(line), "\t") {
 			value, err := parse(field)

@@ -1,3 +1,5 @@
+//go:build !noslow
+
 // Command srcvet is go vet without the compiler: it type-checks the packages and their imports from source.
 // That is several times faster for code that nothing else builds, such as another operating system's files.
 //

@@ -16,7 +16,7 @@ type Tier string
 // The tiers.
 const (
 	Replay   Tier = "replay"   // runs doctor on one capture for each kind of problem
-	Slow     Tier = "slow"     // replays every capture, runs the property tests, and waits in real time
+	Slow     Tier = "slow"     // replays every capture, runs the property tests and the whole of each Sample, and waits in real time
 	Etcd     Tier = "etcd"     // starts real etcd members
 	Large    Tier = "large"    // streams gigabytes
 	Browser  Tier = "browser"  // reads reports with Chromium or xmllint
@@ -36,6 +36,17 @@ func Need(t interface{ Skip(...any) }, tier Tier) {
 
 // Has reports whether a tier is selected.
 func Has(tier Tier) bool { return tier.selected(os.Getenv("KTRIAGE_TEST_TIER"), testing.Short()) }
+
+// Sample returns all cases in the slow tier, and otherwise every nth, from the first on.
+func Sample[E any](cases []E, n int) (some []E) {
+	if Has(Slow) {
+		return cases
+	}
+	for group := range slices.Chunk(cases, n) {
+		some = append(some, group[0])
+	}
+	return some
+}
 
 func (tier Tier) selected(list string, short bool) bool {
 	if list == "" {

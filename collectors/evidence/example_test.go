@@ -1,4 +1,4 @@
-package collectors_test
+package evidence_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package command_test
+package commandtest_test
 
 import (
 	"regexp"
@@ -36,6 +36,20 @@ func TestRemediesUseOnlyWhatTheDistributionHas(t *testing.T) {
 						t.Errorf("%s %s, %s: %s", tc.distribution, tc.store, c.ID, line)
 					}
 				}
+			}
+		}
+	}
+}
+
+// kubeadms is what is not there, or called otherwise, on other clusters.
+var kubeadms = regexp.MustCompile(`/etc/kubernetes/|component=|tier=control-plane|kubeadm |crictl |-u kubelet|127\.0\.0\.1:2381|\betcdctl `)
+
+// TestWhatDiffersStandsInBraces holds all remedies of all checks to it.
+func TestWhatDiffersStandsInBraces(t *testing.T) {
+	for _, c := range suite.All() {
+		for _, r := range c.Remedies {
+			if m := kubeadms.FindString(r.Command); m != "" {
+				t.Errorf("%s: %q is not the same everywhere: %s", c.ID, m, r.Command)
 			}
 		}
 	}

@@ -1,4 +1,4 @@
-package judge_test
+package integration
 
 import (
 	"slices"
@@ -9,7 +9,9 @@ import (
 )
 
 func TestAPastRestartIsASymptomOfItsLostElection(t *testing.T) {
-	r := doctor(t, "recordings/chronic/policy-denies-pods.tar.gz")
+	t.Parallel()
+	var r report.Report
+	judgeRecording(t, recordingsDir+"chronic/policy-denies-pods.tar.gz", &r)
 	for _, restart := range []checks.ID{"static-pod-crashloop", "kcm-restarts"} {
 		isRestart := func(s report.Symptom) bool { return s.Check == restart }
 		if !slices.ContainsFunc(r.Ended, func(p report.Problem) bool { return p.Check != restart && slices.ContainsFunc(p.Symptoms, isRestart) }) {

@@ -1,4 +1,4 @@
-package command_test
+package commandtest_test
 
 import (
 	"cmp"
@@ -40,8 +40,8 @@ func remedyLiterals(t *testing.T) map[checks.Remedy]string {
 		"checks.Disruptive": checks.Disruptive, "checks.Dangerous": checks.Dangerous,
 	}
 	out, fset := map[checks.Remedy]string{}, token.NewFileSet()
-	files, _ := filepath.Glob("../../../checks/*/*.go")
-	shared, _ := filepath.Glob("../../../checks/internal/*/*.go")
+	files, _ := filepath.Glob("../../../../checks/*/*.go")
+	shared, _ := filepath.Glob("../../../../checks/internal/*/*.go")
 	for _, name := range append(files, shared...) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue

@@ -1,4 +1,4 @@
-package command_test
+package commandtest_test
 
 import (
 	"regexp"
