@@ -11,7 +11,6 @@ import (
 )
 
 func TestTheEndOfABackOffStartsOnlyWhatHasExited(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	apiServer, scheduler := r.Container("kube-apiserver"), r.Container("kube-scheduler")
 	end := func() {
@@ -40,7 +39,6 @@ func TestTheEndOfABackOffStartsOnlyWhatHasExited(t *testing.T) {
 }
 
 func TestTheEndOfABackOffKeepsTheLogs(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	logs := map[string]string{"0.log": "panic: the last words", "0.log.20260101-000000": "an earlier line"}
 	for name, text := range logs {

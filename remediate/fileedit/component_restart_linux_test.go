@@ -28,7 +28,6 @@ func (r *rig) hasEntries(want int) {
 }
 
 func TestRestartOfAPod(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	original := r.files()
 	r.must(r.fix("manifest kube-scheduler --set-flag v=2"))
@@ -71,7 +70,6 @@ func TestRestartOfAService(t *testing.T) {
 }
 
 func TestRestartStartsAStoppedKubelet(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	n := r.node()
 	systemctl := n.systemctl
@@ -99,7 +97,6 @@ func TestRestartStartsAStoppedKubelet(t *testing.T) {
 }
 
 func TestTheStartOfTheRuntimeDoesNotWaitForAStoppedKubelet(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	n := r.node()
 	systemctl := n.systemctl

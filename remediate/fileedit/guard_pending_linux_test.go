@@ -62,7 +62,6 @@ var (
 )
 
 func TestAChangedManifestWithTheSameDataLetsTheKubeletStart(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, kubeletDropIn, "# fatal\n", "/proc/7/root/var/lib/unused", "")
 	r.must(os.Symlink(r.Root+"/var/lib/etcd", r.Root+"/proc/7/root/var/lib/etcd"))
 	n := r.node()
@@ -73,7 +72,6 @@ func TestAChangedManifestWithTheSameDataLetsTheKubeletStart(t *testing.T) {
 }
 
 func TestAnOldEncryptionFileThatWasMovedInIsPending(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, "/root/old.yaml", keysText)
 	lastYear := time.Now().AddDate(-1, 0, 0)
 	r.must(os.Chtimes(r.Root+"/root/old.yaml", lastYear, lastYear))
@@ -174,7 +172,6 @@ func TestRestartNeedsLoadableCredentials(t *testing.T) {
 }
 
 func TestRestartAndRenewalNeedAFinishedJournal(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	for want, edits := range map[string]*host.Edits{
 		"cannot be read": nil,

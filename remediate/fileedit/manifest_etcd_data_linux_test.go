@@ -51,7 +51,6 @@ func (r *rig) openDatabase(dir string, revision int64, members ...string) *bolt.
 }
 
 func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
-	t.Parallel()
 	r := newUnmountedRig(t)
 	r.must(r.fix("manifest kube-apiserver --set-flag v=2")) // it starts the pods
 	server := r.Container("kube-apiserver")
@@ -71,7 +70,6 @@ func TestASoleMemberWithoutAVolumeIsGivenItsData(t *testing.T) {
 }
 
 func TestUnsuitableDataIsRefused(t *testing.T) {
-	t.Parallel()
 	r := newUnmountedRig(t)
 	before := r.text(etcdManifest)
 	r.must(os.Remove(r.Root + databaseIn("/var/lib/etcd")))
@@ -95,13 +93,11 @@ func TestUnsuitableDataIsRefused(t *testing.T) {
 }
 
 func TestAMemberWithPeersIsNotGivenOtherData(t *testing.T) {
-	t.Parallel()
 	r := newUnmountedRig(t, "--initial-cluster=cp-1=https://a,cp-2=https://b")
 	r.fails(r.fix(useData+"/restored"), "other members")
 }
 
 func TestEtcdKeepsItsDataIfAClientFails(t *testing.T) {
-	t.Parallel()
 	r := newUnmountedRig(t)
 	r.runner.Timeout = 3 * time.Second
 	r.at["verifying"] = func() error { return r.Write(manifests+"kube-scheduler.yaml", r.Manifest("kube-scheduler", "--crash")) }
@@ -110,7 +106,6 @@ func TestEtcdKeepsItsDataIfAClientFails(t *testing.T) {
 }
 
 func TestEtcdNeverReturnsToTheEmptyDatabase(t *testing.T) {
-	t.Parallel()
 	r := newUnmountedRig(t, "--unready")
 	r.runner.Timeout = time.Second
 	err := r.fix(useData + "/restored")

@@ -41,7 +41,6 @@ func correcting(kind edit.Kind, name string, fileType host.FileType, file, text 
 }
 
 func TestADeletedManifestComesBackAsItLastRan(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	r.ranWith(r.Manifest("kube-scheduler", "--kube-api-qps=200"))
 	r.must(os.Remove(r.Root + scheduler))
@@ -52,7 +51,6 @@ func TestADeletedManifestComesBackAsItLastRan(t *testing.T) {
 }
 
 func TestADeletedManifestDoesNotComeBackUnprotected(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	r.must(os.Rename(r.Root+apiServerManifest, r.Root+"/etc/kubernetes/old.yaml"))
 	r.must(os.Chtimes(r.Root+"/etc/kubernetes/old.yaml", time.Time{}, time.Now().Add(-time.Hour)))
@@ -69,7 +67,6 @@ func TestADeletedManifestDoesNotComeBackUnprotected(t *testing.T) {
 }
 
 func TestACorrectedManifestIsGuarded(t *testing.T) {
-	t.Parallel()
 	const flag = "--etcd-servers-overrides=/pods#http://a"
 	r := newServiceRig(t)
 	corrected := r.Manifest("kube-apiserver", flag)
@@ -83,7 +80,6 @@ func TestACorrectedManifestIsGuarded(t *testing.T) {
 }
 
 func TestACorrectedKubeletConfigurationIsGuarded(t *testing.T) {
-	t.Parallel()
 	const line = "podLogsDir: /var/lib/etcd\n"
 	r := newServiceRig(t)
 	good := r.text(kubeletFile)
@@ -92,7 +88,6 @@ func TestACorrectedKubeletConfigurationIsGuarded(t *testing.T) {
 }
 
 func TestALostKubeletConfigurationNeedsACopyFromItsLastRun(t *testing.T) {
-	t.Parallel()
 	const socket = "/var/lib/kubelet/pod-resources/kubelet.sock"
 	r := newServiceRig(t, socket, "")
 	r.must(os.Chtimes(r.Root+socket, time.Time{}, time.Now().Add(-time.Minute)))
@@ -117,7 +112,6 @@ func TestTheRootCAMustVerifyTheAPIServer(t *testing.T) {
 }
 
 func TestKeepingAnEditOfAUnitPrintsTheReload(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, kubeletDropIn, "[Service]\nUser=fatal\n")
 	r.must(r.revert(serviceFile("kubelet", edit.SetDirective, "User=")))
 	entry := r.last()

@@ -20,7 +20,6 @@ func replacing(kind edit.Kind, name string, fileType host.FileType, file, text s
 }
 
 func TestAnInvalidRuntimeConfigurationIsReplaced(t *testing.T) {
-	t.Parallel()
 	const broken, good = "version = 2\n[fatal\n", "version = 2\n[a]\nsnapshotter = \"overlayfs\"\n"
 	r := newServiceRig(t, runtimeConfig, broken, runtimeConfig+".bak", good)
 	f := replacing(edit.Service, "containerd", host.RuntimeFile, runtimeConfig, good)
@@ -35,7 +34,6 @@ func TestAnInvalidRuntimeConfigurationIsReplaced(t *testing.T) {
 }
 
 func TestTheSyntaxOfAManifestIsCorrected(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	good := r.Manifest("kube-scheduler", "--v=2")
 	r.must(r.Write(scheduler, strings.Replace(good, "    - --v=2", "   - --v=2", 1)))
@@ -46,7 +44,6 @@ func TestTheSyntaxOfAManifestIsCorrected(t *testing.T) {
 }
 
 func TestACorrectionStandsInForAContentThatWouldOpenTheKubelet(t *testing.T) {
-	t.Parallel()
 	const file, kind = "/var/lib/kubelet/config.yaml", "kind: KubeletConfiguration\n"
 	r := newServiceRig(t, file, kind+"readOnlyPort:0\n")
 	f := replacing(edit.KubeletConfig, "", host.KubeletFile, file, kind+"readOnlyPort: 10255\n")
@@ -58,7 +55,6 @@ func TestACorrectionStandsInForAContentThatWouldOpenTheKubelet(t *testing.T) {
 }
 
 func TestAMissingFileGetsTheModeOfItsBackup(t *testing.T) {
-	t.Parallel()
 	const good, backup = "version = 2\n", runtimeConfig + ".bak"
 	r := newServiceRig(t, backup, good)
 	r.must(os.Chmod(r.Root+backup, 0o600))
@@ -73,7 +69,6 @@ func TestAMissingFileGetsTheModeOfItsBackup(t *testing.T) {
 }
 
 func TestADeletedDropInIsRestored(t *testing.T) {
-	t.Parallel()
 	const text = "[Service]\nLimitNOFILE=65536\n"
 	r := newServiceRig(t)
 	f := replacing(edit.Service, "kubelet", host.UnitFile, kubeletDropIn, text)
@@ -86,7 +81,6 @@ func TestADeletedDropInIsRestored(t *testing.T) {
 }
 
 func TestAComponentRestartsWithItsRestoredFile(t *testing.T) {
-	t.Parallel()
 	const file, good = "/etc/kubernetes/scheduler.yaml", "kind: KubeSchedulerConfiguration\n"
 	r := newServiceRig(t, file, good+"profiles: [{schedulerName: other}]\n")
 	r.must(r.fix("manifest kube-scheduler --set-flag config=" + file))
@@ -99,7 +93,6 @@ func TestAComponentRestartsWithItsRestoredFile(t *testing.T) {
 }
 
 func TestReplacementsThatAreRefused(t *testing.T) {
-	t.Parallel()
 	const (
 		apiServer = manifests + "kube-apiserver.yaml"
 		etcd      = manifests + "etcd.yaml"
@@ -145,7 +138,6 @@ func TestReplacementsThatAreRefused(t *testing.T) {
 }
 
 func TestALimitInAnInvalidKubeletFileIsComparedWithPresentUse(t *testing.T) {
-	t.Parallel()
 	const file = "/var/lib/kubelet/config.yaml"
 	r := newServiceRig(t)
 	good := r.text(file)
@@ -158,7 +150,6 @@ func TestALimitInAnInvalidKubeletFileIsComparedWithPresentUse(t *testing.T) {
 }
 
 func TestAnEditOfAComponentsFileKeepsTheRest(t *testing.T) {
-	t.Parallel()
 	const file, rest = "/etc/kubernetes/scheduler.yaml", "# tuned\npercentageOfNodesToScore: 10\n"
 	const command = "component-config kube-scheduler --set apiVersion=v1"
 	r := newServiceRig(t, file, "apiVersion: v1beta3\n"+rest)

@@ -104,7 +104,6 @@ func (r *serviceRig) undo() error {
 }
 
 func TestADropInIsMovedOutAndBack(t *testing.T) {
-	t.Parallel()
 	const text = "[Service]\nUser=fatal\n"
 	r := newServiceRig(t, kubeletDropIn, text)
 	r.must(r.revert(serviceFile("kubelet", edit.SetDirective, "User=")))
@@ -123,14 +122,12 @@ func TestADropInIsMovedOutAndBack(t *testing.T) {
 }
 
 func TestAFailedServiceEditIsRestored(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	r.fails(r.revert(serviceFile("containerd", edit.SetRuntimeKey, "debug.level=fatal")), "the previous state is back")
 	r.holds(runtimeConfig, "version = 2\n")
 }
 
 func TestAKilledEditRemovesTheDropInThatItCreated(t *testing.T) {
-	t.Parallel()
 	const created = "/etc/systemd/system/kubelet.service.d/90-ktriage.conf"
 	r := newServiceRig(t)
 	r.at["applied"] = func() error { panic("killed") }
@@ -179,7 +176,6 @@ func TestKubeletFlagsHaveTheGuardsOfTheirFields(t *testing.T) {
 }
 
 func TestAFlagThatStopsTheKubeletIsRemoved(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, extraArgs, "EXTRA=--fatal=1 --v=2\n")
 	r.kubeletLog = "E0102 03:04:05.000000 1 run.go:72] \"command failed\" err=\"failed to parse kubelet flag: unknown flag: --fatal\"\n"
 	r.must(r.revert(serviceFile("kubelet", edit.RemoveFlag, "fatal")))
@@ -215,21 +211,18 @@ func TestTheRuntimeKeepsItsContainers(t *testing.T) {
 }
 
 func TestKillModeIsRepairedButNotUndone(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, containerdDropIn, "[Service]\nKillMode=control-group\n")
 	r.must(r.revert(serviceFile("containerd", edit.SetDirective, "KillMode=process")))
 	r.fails(r.undo(), "kill the shims")
 }
 
 func TestARepairedRuntimeStartsNoEmptyMember(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, runtimeConfig, "a = \"fatal\"\n")
 	r.must(errors.Join(r.Write(manifests+"etcd.yaml", r.Manifest("etcd", "--crash")), os.RemoveAll(r.Root+"/var/lib/etcd/member")))
 	r.fails(r.revert(serviceFile("containerd", edit.SetRuntimeKey, "a=")), "as a new, empty cluster")
 }
 
 func TestTheNetworkIsEditedWithoutARestart(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, networkConfig, `{"plugins": [{"type": "ptpp"}]}`)
 	r.must(r.revert(serviceFile("containerd", edit.SetNetworkKey, "plugins[0].type=ptp")))
 	r.holds(networkConfig, `{"plugins": [{"type": "ptp"}]}`)
@@ -239,7 +232,6 @@ func TestTheNetworkIsEditedWithoutARestart(t *testing.T) {
 }
 
 func TestALeftoverCNIConfigurationIsMovedOut(t *testing.T) {
-	t.Parallel()
 	const leftover, text = "/etc/cni/net.d/00-gone.conflist", `{"plugins": [{"type": "gone"}]}`
 	remove := func(file string) *edit.File {
 		return &edit.File{Kind: edit.CNI, Changes: []edit.Change{{Op: edit.RemoveLeftover, Name: file}}}
@@ -258,7 +250,6 @@ func TestALeftoverCNIConfigurationIsMovedOut(t *testing.T) {
 }
 
 func TestARevertIsRefused(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, extraArgs, "EXTRA=--v=9\n")
 	r.runner.DryRun = true
 	r.fails(r.revert(serviceFile("etcd", edit.SetDirective, "Nice=")), "only the services of")
@@ -303,7 +294,6 @@ func TestAManifestIsPutBack(t *testing.T) {
 }
 
 func TestACopyThatDoesNotStartIsRemovedAgain(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	r.must(errors.Join(r.Write("/tmp/scheduler", r.Manifest("kube-scheduler", "--crash")), os.Remove(r.Root+scheduler)))
 	r.fails(r.revert(putBackFile("kube-scheduler", "/tmp/scheduler")), "the previous state is back")
@@ -311,7 +301,6 @@ func TestACopyThatDoesNotStartIsRemovedAgain(t *testing.T) {
 }
 
 func TestTheWholeDirectoryIsPutBackWhileTheKubeletIsDown(t *testing.T) {
-	t.Parallel()
 	const moved = "/etc/kubernetes/manifests.off/"
 	r := newServiceRig(t, extraArgs, "fatal")
 	r.must(errors.Join(os.Remove(r.Root+manifests+"etcd-events.yaml"), os.Rename(r.Root+manifests, r.Root+moved)))
@@ -362,7 +351,6 @@ func TestAnUnsafeCopyIsRefused(t *testing.T) {
 }
 
 func TestAServiceIsNotRestartedIntoABrokenFile(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, runtimeConfig, "version = [\n", containerdDropIn, "[Service]\nLimitNOFILE=64\n")
 	r.fails(r.revert(serviceFile("containerd", edit.SetDirective, "LimitNOFILE=")), "would not survive a restart")
 	if len(r.calls) > 0 {
@@ -371,14 +359,12 @@ func TestAServiceIsNotRestartedIntoABrokenFile(t *testing.T) {
 }
 
 func TestAnExplicitDefaultDoesNotMoveTheRuntimesData(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t)
 	r.must(r.revert(serviceFile("containerd", edit.SetRuntimeKey, "root=/var/lib/containerd")))
 	r.says(`+root = "/var/lib/containerd"`)
 }
 
 func TestACopyFromBeforeEncryptionIsNotPutBack(t *testing.T) {
-	t.Parallel()
 	const apiServer, backup = manifests + "kube-apiserver.yaml", "/root/kube-apiserver.yaml"
 	r := newServiceRig(t)
 	broken := r.text(apiServer) + "\n  - --encryption-provider-config=/enc.yaml\n]"
@@ -388,7 +374,6 @@ func TestACopyFromBeforeEncryptionIsNotPutBack(t *testing.T) {
 }
 
 func TestAFlagIsRemovedFromEveryFile(t *testing.T) {
-	t.Parallel()
 	r := newServiceRig(t, extraArgs, "EXTRA=--fatal=1 --v=2\n", kubeletDropIn,
 		"[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf --fatal=1 $EXTRA\n")
 	r.must(r.revert(serviceFile("kubelet", edit.RemoveFlag, "fatal")))
@@ -398,7 +383,6 @@ func TestAFlagIsRemovedFromEveryFile(t *testing.T) {
 }
 
 func TestNoPodIsTriedBeforeTheRepairOfACNIConfiguration(t *testing.T) {
-	t.Parallel()
 	const leftover = "/etc/cni/net.d/00-gone.conflist"
 	r := newServiceRig(t, leftover, `{"plugins": [{"type": "gone"}]}`, "/opt/cni/bin/ptp", "")
 	r.must(r.Write(networkConfig, `{"plugins": [{"type": "ptp"}]}`))
