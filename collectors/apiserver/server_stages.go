@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -46,15 +47,17 @@ const (
 var ServerStages = windowFact("apiserver.server-stages",
 	"how long each instance's requests spent in authentication, authorization, audit, admission plugins, KMS and conversion",
 	func(w metrics.Window) (OwnStages, error) { return readOwnStages(w), nil },
-	metrics.Select{Name: filterDuration, By: []string{"filter"}},
-	metrics.Select{Name: pluginDuration, By: []string{"name"}},
-	metrics.Select{Name: transformDuration, By: []string{"transformer_prefix"}},
-	metrics.Select{Name: conversionDuration, By: []string{"crd_name", "succeeded"}},
-	metrics.Select{Name: clientDuration, By: []string{"host", "verb"}},
-	metrics.Select{Name: clientRequests, By: []string{"code", "host"}},
-	metrics.Select{Name: hookRejection, By: []string{"error_type"}},
-	metrics.Select{Name: hookOpen},
-	metrics.Select{Name: auditEvents})
+	slices.Concat(
+		selects([]string{"filter"}, filterDuration),
+		selects([]string{"name"}, pluginDuration),
+		selects([]string{"transformer_prefix"}, transformDuration),
+		selects([]string{"crd_name", "succeeded"}, conversionDuration),
+		selects([]string{"host", "verb"}, clientDuration),
+		selects([]string{"code", "host"}, clientRequests),
+		selects([]string{"error_type"}, HookRejections...),
+		selects(nil, hookOpenings...),
+		selects(nil, auditEvents),
+	)...)
 
 func readOwnStages(w metrics.Window) OwnStages {
 	// Each stage stands by itself, so a metric that Prometheus dropped must not hide the others.
@@ -73,8 +76,8 @@ func readOwnStages(w metrics.Window) OwnStages {
 		Webhooks: webhookHosts(w),
 	}
 	s.AuditEvents, _ = w.Delta(auditEvents)
-	rejected, _ := w.Last.Sum(hookRejection, metrics.Eq("error_type", "calling_webhook_error"))
-	skipped, _ := w.Last.Sum(hookOpen)
+	rejected, _ := w.Last.Sum(w.Last.First(HookRejections...), metrics.Eq("error_type", "calling_webhook_error"))
+	skipped, _ := w.Last.Sum(w.Last.First(hookOpenings...))
 	unconverted, _ := w.Last.Sum(conversionDuration+"_count", metrics.Eq("succeeded", "false"))
 	s.HasFailedAPIWebhook = rejected+skipped+unconverted > 0
 	return s

@@ -97,8 +97,8 @@ func readStages(w metrics.Window) Stages {
 	all.Store, _ = w.Latency(storeFamily)
 	return Stages{
 		All:      all,
-		Writes:   Class{Whole: whole[writes], Own: own[writes], Store: store("create", "update", "delete")},
-		Reads:    Class{Whole: whole[reads], Own: own[reads], Store: store("get")},
+		Writes:   Class{Whole: whole[writes], Own: own[writes], Store: store(writeOps...)},
+		Reads:    Class{Whole: whole[reads], Own: own[reads], Store: store(readOps...)},
 		Queues:   metrics.Latencies(w, waits, func(x metrics.Series) (string, bool) { return x.Get("priority_level"), true }),
 		Webhooks: webhookCalls(w),
 	}

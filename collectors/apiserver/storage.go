@@ -3,6 +3,7 @@ package apiserver
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -14,9 +15,15 @@ type Store map[string]metrics.Latency
 
 const storeFamily = "etcd_request_duration_seconds"
 
-// pointOps touch one key, so that how long they take depends on etcd and the
-// way to it. What lists take depends on how much they list.
-var pointOps = []string{"get", "create", "update", "delete"}
+// These operations touch one key, so their latency depends only on etcd and the way to it. From 1.38, a GET is served from the
+// watch cache after getCurrentResourceVersion, and the reads of a write have their own names.
+// Source: k8s.io/apiserver v0.38.0, pkg/storage/etcd3/store.go.
+var (
+	readOps      = []string{"get", "getCurrentResourceVersion"}
+	writeOps     = []string{"create", "update", "delete"}
+	writeReadOps = []string{"updateGet", "deleteGet"}
+	pointOps     = slices.Concat(readOps, writeOps, writeReadOps)
+)
 
 // PointOp reports whether an operation touches one key.
 func PointOp(op string) bool { return slices.Contains(pointOps, op) }
@@ -30,11 +37,11 @@ func (s Store) Point() metrics.Latency {
 	return l
 }
 
-// Lists is all other calls.
+// Lists is all calls that read many keys. An operation that a later release adds is in neither class, because its normal latency is unknown.
 func (s Store) Lists() metrics.Latency {
 	var l metrics.Latency
 	for op, x := range s {
-		if !PointOp(op) {
+		if strings.HasPrefix(op, "list") {
 			l = l.Add(x)
 		}
 	}
@@ -71,6 +78,13 @@ func (c StoreCount) Failed() metrics.Growth {
 	return g
 }
 
+// failureReasons are the gRPC codes, and the empty reason of releases before 1.38. The reason "Conflict" is a transaction that has
+// lost a race, which is normal. Source: errorReason in k8s.io/apiserver v0.38.0, pkg/storage/etcd3/metrics/metrics.go.
+var failureReasons = []string{
+	"", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound", "AlreadyExists", "PermissionDenied", "ResourceExhausted",
+	"FailedPrecondition", "Aborted", "OutOfRange", "Unimplemented", "Internal", "Unavailable", "DataLoss", "Unauthenticated",
+}
+
 // StoreErrors counts each instance's calls to etcd that failed.
 var StoreErrors = windowFact("apiserver.store-errors", "how many of each instance's calls to etcd failed",
 	func(w metrics.Window) (StoreCount, error) {
@@ -80,10 +94,13 @@ var StoreErrors = windowFact("apiserver.store-errors", "how many of each instanc
 		}
 		c.Calls = metrics.Growths(w, "etcd_requests_total", func(metrics.Series) (bool, bool) { return true, true })[true]
 		// The counter of errors is not served before there is one.
-		c.Errors = metrics.Growths(w, "etcd_request_errors_total", func(x metrics.Series) (string, bool) { return x.Get("operation"), true })
+		c.Errors = metrics.Growths(w, "etcd_request_errors_total", func(x metrics.Series) (string, bool) {
+			return x.Get("operation"), slices.Contains(failureReasons, x.Get("reason"))
+		})
 		return c, nil
 	},
-	selects([]string{"operation"}, "etcd_requests_total", "etcd_request_errors_total")...)
+	metrics.Select{Name: "etcd_requests_total", By: []string{"operation"}},
+	metrics.Select{Name: "etcd_request_errors_total", By: []string{"operation", "reason"}})
 
 // A Size is how large the API server's stores are, as it learned from etcd
 // within the last half minute.

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"slices"
 	"time"
 
 	"github.com/ktriage/ktriage/collectors/metrics"
@@ -31,10 +32,15 @@ type HookTraffics struct {
 }
 
 const (
-	hookDuration  = "apiserver_admission_webhook_admission_duration_seconds"
-	hookRejection = "apiserver_admission_webhook_rejection_count"
-	hookRequests  = "apiserver_admission_webhook_request_total"
-	hookOpen      = "apiserver_admission_webhook_fail_open_count"
+	hookDuration = "apiserver_admission_webhook_admission_duration_seconds"
+	hookRequests = "apiserver_admission_webhook_request_total"
+)
+
+// Kubernetes 1.38 serves both names of these counters, and deprecates the first.
+var (
+	// HookRejections names the counter of the requests that webhooks have rejected or failed.
+	HookRejections = []string{"apiserver_admission_webhook_rejection_count", "apiserver_admission_webhook_rejection_total"}
+	hookOpenings   = []string{"apiserver_admission_webhook_fail_open_count", "apiserver_admission_webhook_fail_open_total"}
 )
 
 // HookCalls is what each instance says of its calls to admission webhooks. A
@@ -47,7 +53,7 @@ var HookCalls = windowFact("apiserver.webhook-calls", "admission webhook results
 			Hook
 			how string
 		}
-		for k, g := range metrics.Growths(w, hookRejection, func(x metrics.Series) (ended, bool) { return ended{hookOf(x), x.Get("error_type")}, true }) {
+		for k, g := range metrics.Growths(w, w.Last.First(HookRejections...), func(x metrics.Series) (ended, bool) { return ended{hookOf(x), x.Get("error_type")}, true }) {
 			t := out.By[k.Hook]
 			switch k.how {
 			case "calling_webhook_error":
@@ -60,7 +66,7 @@ var HookCalls = windowFact("apiserver.webhook-calls", "admission webhook results
 			out.By[k.Hook] = t
 		}
 		hook := func(x metrics.Series) (Hook, bool) { return hookOf(x), true }
-		for k, g := range metrics.Growths(w, hookOpen, hook) {
+		for k, g := range metrics.Growths(w, w.Last.First(hookOpenings...), hook) {
 			t := out.By[k]
 			t.Opened = g
 			out.By[k] = t
@@ -82,10 +88,12 @@ var HookCalls = windowFact("apiserver.webhook-calls", "admission webhook results
 		}
 		return out, nil
 	},
-	metrics.Select{Name: hookRejection, By: []string{"name", "type", "error_type"}},
-	metrics.Select{Name: hookRequests, By: []string{"name", "type", "code"}},
-	metrics.Select{Name: hookOpen, By: []string{"name", "type"}},
-	metrics.Select{Name: hookDuration, By: []string{"name", "type"}})
+	slices.Concat(
+		selects([]string{"name", "type", "error_type"}, HookRejections...),
+		selects([]string{"name", "type", "code"}, hookRequests),
+		selects([]string{"name", "type"}, hookOpenings...),
+		selects([]string{"name", "type"}, hookDuration),
+	)...)
 
 func hookOf(x metrics.Series) Hook { return Hook{x.Get("name"), x.Get("type")} }
 

@@ -73,14 +73,17 @@ func lookBackQuery(t *target, of collectors.Component) string {
 			by = append(by, t.inside(l))
 		}
 		// Without staleness markers, the series of the previous process linger for five minutes.
-		sum := func(suffix, more string) string {
+		sum := func(name, more string) string {
 			return fmt.Sprintf("sum by (%s) (%[2]s and timestamp(%[2]s) >= scalar(max(%[3]s)))", strings.Join(by, ","),
-				fmt.Sprintf("%s%s{%s%s%s}", sig.Family, suffix, t.matchers(), prefixed(sig.Selector), prefixed(more)), start)
+				fmt.Sprintf("%s{%s%s%s}", name, t.matchers(), prefixed(sig.Selector), prefixed(more)), start)
 		}
-		total := sum("", "")
+		total := sum(sig.Family, "")
+		if sig.Renamed != "" {
+			total = "(" + total + " or " + sum(sig.Renamed, "") + ")"
+		}
 		if sig.Above > 0 { // Prometheus 3 stores the edge 1 as 1.0
 			edge := regexp.QuoteMeta(strconv.FormatFloat(sig.Above, 'f', -1, 64)) + `(\.0)?`
-			total = sum("_bucket", `le="+Inf"`) + " - " + sum("_bucket", fmt.Sprintf("le=~%q", edge))
+			total = sum(sig.Family+"_bucket", `le="+Inf"`) + " - " + sum(sig.Family+"_bucket", fmt.Sprintf("le=~%q", edge))
 		}
 		parts[string(sig.ID)] = total + " > 0"
 		if all := sig.OutOf(); all != "" {

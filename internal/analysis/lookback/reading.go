@@ -62,10 +62,20 @@ func Read(s *collectors.Snapshot) (out []Reading) {
 	return out
 }
 
+// Names returns those under which a release may serve the signal's family. One release can serve both.
+func (s *Signal) Names() []string {
+	if s.Renamed == "" {
+		return []string{s.Family}
+	}
+	return []string{s.Family, s.Renamed}
+}
+
 func wanted(of collectors.Component) (want []metrics.Select) {
 	for _, s := range Signals {
 		if s.Component == of {
-			want = metrics.Merge(want, []metrics.Select{{Name: s.Family, By: s.Labels}})
+			for _, name := range s.Names() {
+				want = metrics.Merge(want, []metrics.Select{{Name: name, By: s.Labels}})
+			}
 		}
 	}
 	return want
@@ -100,7 +110,7 @@ func ReadScrape(of collectors.Component, set *metrics.Set, at time.Time) []Readi
 		}
 		group := func(x metrics.Series) (Key, bool) { return s.Key(x.Get(s.Label)), s.Match == nil || s.Match(x) }
 		if s.Above == 0 {
-			for k, g := range metrics.Growths(w, s.Family, group) {
+			for k, g := range metrics.Growths(w, set.First(s.Names()...), group) {
 				keep(k, g.Lifetime)
 			}
 		} else {

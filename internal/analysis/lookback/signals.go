@@ -23,6 +23,7 @@ type Signal struct {
 	ID        SignalID
 	Component collectors.Component // whose metrics count it; empty if objects show it
 	Family    string
+	Renamed   string        // the name of Family in later releases, if it is a counter that has another
 	Above     float64       // of a histogram, the bucket edge above which an observation counts
 	Labels    []string      // that Match and Label read
 	Match     metrics.Match // nil for all series
@@ -109,7 +110,7 @@ var Signals = []*Signal{{
 	check: "apf-requests-rejected", kind: c.APFRejecting, noun: "request", says: "APF rejected %[1]s (429) at level %[2]s",
 	least: 20, restarts: true, effects: []c.Kind{c.APIThrottling}, implied: true,
 }, {
-	ID: "webhook-errors", Component: collectors.APIServer, Family: "apiserver_admission_webhook_rejection_count",
+	ID: "webhook-errors", Component: collectors.APIServer, Family: apiserver.HookRejections[0], Renamed: apiserver.HookRejections[1],
 	Labels: []string{"name", "error_type"}, Match: metrics.Eq("error_type", "calling_webhook_error"), Label: "name", key: c.Webhook,
 	check: "webhook-failing-closed", kind: c.WebhookFailing, noun: "request", says: "%[1]s rejected: failed calling webhook %[2]s",
 	least: 5, restarts: true, lines: []c.Kind{c.WebhookFailing},
