@@ -1,6 +1,7 @@
 package ownerchain
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/field"
 	"github.com/ktriage/ktriage/internal/model/ownership"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 const (
@@ -99,31 +101,44 @@ func (p *Pause) add(change, lift edit.Change) {
 	p.Changes, p.Lift = slices.Insert(p.Changes, 0, change), slices.Insert(p.Lift, 0, lift)
 }
 
-// automatedKeys are the fields of SyncPolicyAutomated in argoproj/argo-cd, pkg/apis/application/v1alpha1/types.go.
-var automatedKeys = []string{"allowEmpty", "enabled", "prune", "selfHeal"}
+// isFieldName matches the name of a field of a custom resource.
+var isFieldName = lazyregexp.New(`^[a-z][A-Za-z0-9]*$`)
+
+// automatedSettings returns the booleans of an Application's automated sync, and whether it has no other fields.
+// A new release of Argo CD can add one, as 3.7 did with rollbackAware.
+func automatedSettings(app *object) (pairs []string, isAll bool) {
+	fields, _ := value(app.Object, automatedPath).(map[string]any)
+	isAll = true
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		if on, isBool := fields[key].(bool); isBool && isFieldName().MatchString(key) && key != queuedKey {
+			pairs = append(pairs, key+"="+strconv.FormatBool(on))
+		} else if fields[key] != nil {
+			isAll = false
+		}
+	}
+	return pairs, isAll
+}
 
 // queuedMark in the savedAnnotation says that a sync was requested before the pause, and had not begun.
-const queuedMark = "queued=true"
+const (
+	queuedKey  = "queued"
+	queuedMark = queuedKey + "=true"
+)
 
 // savedAutomated returns the value of savedAnnotation for an Application.
 func savedAutomated(app *object) string {
-	var pairs []string
-	for _, key := range automatedKeys {
-		if on, isSet := value(app.Object, automatedPath+"."+key).(bool); isSet {
-			pairs = append(pairs, key+"="+strconv.FormatBool(on))
-		}
-	}
+	pairs, _ := automatedSettings(app)
 	if value(app.Object, "operation") != nil && text(app.Object, "status.operationState.phase") != "Running" {
 		pairs = append(pairs, queuedMark)
 	}
 	return strings.Join(pairs, ",")
 }
 
-// restoreAutomated reverses savedAutomated. Anybody may have written the annotation, so it takes only known keys and values.
+// restoreAutomated reverses savedAutomated. Anybody may have written the annotation, so it takes only booleans.
 func restoreAutomated(saved string) edit.Change {
 	var fields []string
 	for pair := range strings.SplitSeq(saved, ",") {
-		if key, on, _ := strings.Cut(pair, "="); slices.Contains(automatedKeys, key) && (on == "true" || on == "false") {
+		if key, on, _ := strings.Cut(pair, "="); isFieldName().MatchString(key) && key != queuedKey && (on == "true" || on == "false") {
 			fields = append(fields, key+": "+on)
 		}
 	}

@@ -195,15 +195,16 @@ func TestAnOwnerIsPausedOnlyIfThatIsSafe(t *testing.T) {
 		cluster cluster
 		whyNone string
 	}{
-		"another team's Application":      {argo(ofApplication, selfHealing, strings.Replace(inResources, "shop", "bank", 1)), unlisted},
-		"another team's parent":           {claimsRoot, unlisted + " Application argocd/shop"},
-		"a failing Kustomization":         {flux(ofKustomization, "", "inventory: {entries: []}, lastAttemptedRevision: newer"), unlisted},
-		"a release in another namespace":  {helmRelease(corrects), unlisted},
-		"a release in this namespace":     {inventoried(""), ""},
-		"a release that lists the object": {inventoried(inInventory), ""},
-		"a release that lists other ones": {inventoried("inventory: {entries: [{id: shop_api_apps_Deployment}]}"), unlisted},
-		"an Application with an applier":  {argo(ofApplication, selfHealing, inResources).withMetadata(applications, fmt.Sprintf(policy, "Apply")), "server-side"},
-		"an Application without appliers": {argo(ofApplication, selfHealing, inResources).withMetadata(applications, fmt.Sprintf(policy, "Update")), ""},
+		"another team's Application":        {argo(ofApplication, selfHealing, strings.Replace(inResources, "shop", "bank", 1)), unlisted},
+		"another team's parent":             {claimsRoot, unlisted + " Application argocd/shop"},
+		"a failing Kustomization":           {flux(ofKustomization, "", "inventory: {entries: []}, lastAttemptedRevision: newer"), unlisted},
+		"a release in another namespace":    {helmRelease(corrects), unlisted},
+		"a release in this namespace":       {inventoried(""), ""},
+		"a release that lists the object":   {inventoried(inInventory), ""},
+		"a release that lists other ones":   {inventoried("inventory: {entries: [{id: shop_api_apps_Deployment}]}"), unlisted},
+		"an Application with an applier":    {argo(ofApplication, selfHealing, inResources).withMetadata(applications, fmt.Sprintf(policy, "Apply")), "server-side"},
+		"a sync setting that is no boolean": {argo(ofApplication, "syncPolicy: {automated: {selfHeal: true, delay: 5m}}", inResources), "could not restore"},
+		"an Application without appliers":   {argo(ofApplication, selfHealing, inResources).withMetadata(applications, fmt.Sprintf(policy, "Update")), ""},
 	} {
 		chain := Trace(c.cluster.reader(t), editOf(edit.Change{Op: edit.Delete}))
 		if (len(chain.Pauses) > 0) != (c.whyNone == "") || !strings.Contains(chain.NoPause, c.whyNone) || chain.Warning() == "" {
@@ -299,5 +300,14 @@ func TestAForgottenPauseNamesItsSource(t *testing.T) {
 		if found := FindPauses(c.reader(t), PausesURL+"?groups=kustomize.toolkit.fluxcd.io"); len(found.Pauses) != 1 || found.Pauses[0].Source != want {
 			t.Errorf("%s: got %+v, want the source %q", name, found, want)
 		}
+	}
+}
+
+func TestAPauseRestoresASyncSettingThatKtriageDoesNotKnow(t *testing.T) {
+	automated := map[string]any{"prune": true, "rollbackAware": true, "selfHeal": false}
+	app := &object{Object: map[string]any{"spec": map[string]any{"syncPolicy": map[string]any{"automated": automated}}, "operation": map[string]any{}}}
+	const want = "{prune: true, rollbackAware: true, selfHeal: false}"
+	if got := restoreAutomated(savedAutomated(app)).Value; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -106,6 +106,8 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 			return nil, "the webhook also rejects changes of " + ref.String()
 		case ref.GroupKind() == ownership.Application && hasAppliedSyncPolicy(owner):
 			return nil, ref.String() + " is applied server-side, and its source could no longer remove a sync setting that ktriage has restored"
+		case !canSaveAutomated(owner):
+			return nil, ref.String() + " has a setting in " + automatedPath + " that a pause could not restore"
 		}
 		t.noteSync(owner)
 		pauses = slices.Insert(pauses, 0, pauseOfOwner(ref, owner))
@@ -142,6 +144,11 @@ func (t *tracer) pausesFromTop(ref ownership.Ref, owner *object) (pauses []Pause
 		child, ref, owner = ref, link.Object, parent
 	}
 	return nil, "too many owners would have to be paused"
+}
+
+func canSaveAutomated(app *object) bool {
+	_, isAll := automatedSettings(app)
+	return isAll
 }
 
 // hasAppliedSyncPolicy reports whether a manager has set an Application's sync policy with server-side apply.
