@@ -27,7 +27,7 @@ type applicant struct {
 	replicas, existing int64
 	// older are its ReplicaSets that have pods, other than the rejected one.
 	older []*appsv1.ReplicaSet
-	// isRecreated says that a Deployment stops all pods before it starts new ones.
+	// isRecreated says that a Deployment or a StatefulSet stops all pods before it starts new ones.
 	isRecreated bool
 	// wasRolledBack says that a later template of the Deployment has been tried, and taken back.
 	wasRolledBack bool
@@ -98,6 +98,7 @@ func readApplicant(r refusal, read Reader, replicaSets func(string) []*appsv1.Re
 	case *appsv1.StatefulSet:
 		a.replicas = int64(kube.Desired(o.Spec.Replicas))
 		a.existing = a.replicas - int64(r.Missing)
+		a.isRecreated = o.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType
 	case *appsv1.DaemonSet:
 		a.replicas, a.existing = int64(o.Status.DesiredNumberScheduled), int64(o.Status.CurrentNumberScheduled)
 	}

@@ -113,3 +113,17 @@ func TestAWorkloadCompliesBeforeThePolicyIsLifted(t *testing.T) {
 		})
 	}
 }
+
+func TestAStatefulSetThatIsRecreatedKeepsItsRunningPods(t *testing.T) {
+	var r refusal
+	r.Kind, r.Namespace, r.Name, r.Missing = "StatefulSet", "shop", "db", 1
+	r.Message = `violates PodSecurity "baseline:latest": host namespaces (hostPID=true)`
+	for strategy, want := range map[appsv1.StatefulSetUpdateStrategyType]bool{"RollingUpdate": true, "Recreate": false} {
+		set := &appsv1.StatefulSet{Spec: appsv1.StatefulSetSpec{Replicas: new(int32(3)), UpdateStrategy: appsv1.StatefulSetUpdateStrategy{Type: strategy}}}
+		set.Spec.Template.Spec = corev1.PodSpec{HostPID: true, Containers: []corev1.Container{{Name: "db"}}}
+		a, _ := readApplicant(r, func(Workload) objects.Object { return set }, nil)
+		if _, isEdited := a.meetPodSecurity(); isEdited != want {
+			t.Errorf("%s: got an edit: %t, want %t", strategy, isEdited, want)
+		}
+	}
+}
