@@ -5,6 +5,7 @@ import (
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
+	"crypto/mldsa"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
@@ -85,6 +86,11 @@ func newKey(algorithm pki.Algorithm) (crypto.Signer, error) {
 	}
 	if curve, found := curves[algorithm]; found {
 		return ecdsa.GenerateKey(curve, rand.Reader)
+	}
+	for _, parameters := range []mldsa.Parameters{mldsa.MLDSA44(), mldsa.MLDSA65(), mldsa.MLDSA87()} {
+		if algorithm == pki.Algorithm(parameters.String()) {
+			return mldsa.GenerateKey(parameters)
+		}
 	}
 	sizes := map[pki.Algorithm]int{"RSA-3072": 3072, "RSA-4096": 4096, "RSA-8192": 8192}
 	return rsa.GenerateKey(rand.Reader, cmp.Or(sizes[algorithm], 2048))

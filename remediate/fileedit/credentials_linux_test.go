@@ -3,7 +3,9 @@ package fileedit
 import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
+	"crypto/mldsa"
 	"crypto/rand"
+	"crypto/tls"
 	"encoding/json"
 	"io"
 	"maps"
@@ -296,4 +298,23 @@ func TestCredentialsKeepQuorum(t *testing.T) {
 	r.must(r.Write("/root/etcd-ca.crt", r.Etcd.Cert))
 	r.must(r.Write(pkitest.Dir+"etcd/ca.crt", ""))
 	r.fails(r.apply(r.diagnose().Edit()), "would cost quorum")
+}
+
+func TestAPostQuantumKeyIsReplacedByOneOfItsKind(t *testing.T) {
+	t.Parallel()
+	const stem = pkitest.Dir + "apiserver-kubelet-client"
+	r := newPKIRig(t, false)
+	private, err := mldsa.GenerateKey(mldsa.MLDSA65())
+	r.must(err)
+	key, err := keyutil.MarshalPrivateKeyToPEM(private)
+	r.must(err)
+	r.must(r.Write(stem+".key", string(key)))
+	r.must(os.Remove(r.Root + stem + ".crt"))
+
+	r.must(r.apply(r.diagnose().Edit()))
+	pair, err := tls.X509KeyPair([]byte(r.content(stem+".crt")), []byte(r.content(stem+".key")))
+	r.must(err)
+	if got := pki.AlgorithmOf(pair.Leaf.PublicKey); got != "ML-DSA-65" {
+		t.Errorf("got a key of the kind %q", got)
+	}
 }

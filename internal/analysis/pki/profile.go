@@ -2,6 +2,7 @@ package pki
 
 import (
 	"crypto/ecdsa"
+	"crypto/mldsa"
 	"crypto/rsa"
 	"crypto/x509"
 	"fmt"
@@ -11,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/host"
 )
 
-// An Algorithm is a kind of key, named like kubeadm's encryptionAlgorithm: RSA-3072, ECDSA-P256.
+// An Algorithm is a kind of key, named like kubeadm's encryptionAlgorithm: RSA-3072, ECDSA-P256, ML-DSA-65.
 type Algorithm string
 
 // AlgorithmOf returns "" for a kind of key that kubeadm does not create.
@@ -21,6 +22,8 @@ func AlgorithmOf(public any) Algorithm {
 		return Algorithm(fmt.Sprint("RSA-", key.N.BitLen()))
 	case *ecdsa.PublicKey:
 		return Algorithm(fmt.Sprint("ECDSA-P", key.Params().BitSize))
+	case *mldsa.PublicKey:
+		return Algorithm(key.Parameters().String())
 	}
 	return ""
 }
