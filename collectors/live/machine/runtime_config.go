@@ -2,6 +2,7 @@ package machine
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"path"
@@ -11,9 +12,11 @@ import (
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
+	"github.com/ktriage/ktriage/internal/live/probe"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
@@ -22,8 +25,9 @@ import (
 const maxConfigFiles = 50
 
 // runtimeConfig reads a runtime's TOML file, and then those that it imports or that its drop-in directory has. It returns
-// nil if one of them cannot be parsed, which the runtime's own log reports.
-func (s *Source) runtimeConfig(unit string, args []string) []host.Assignment {
+// no settings if one of them cannot be parsed, which the runtime's own log reports. It reports false if it cannot tell which
+// files the runtime loads.
+func (s *Source) runtimeConfig(unit string, args []string) (_ []host.Assignment, isKnown bool) {
 	flags := cmdline.Values(args)
 	files := []string{cmp.Or(flags["config"], flags["c"], defaultRuntimeConfig(unit))}
 	if unit == "crio.service" {
@@ -31,15 +35,20 @@ func (s *Source) runtimeConfig(unit string, args []string) []host.Assignment {
 	}
 	all := map[string]host.Assignment{}
 	for i := 0; i < min(len(files), maxConfigFiles); i++ {
-		b, err := readSome(s.at(files[i]), smallFile)
-		if err != nil {
-			continue // the defaults apply
+		var document map[string]any // empty for a missing file: the defaults apply
+		if b, err := readSome(s.at(files[i]), smallFile); err == nil && toml.Unmarshal(b, &document) != nil {
+			return nil, true
 		}
-		var document map[string]any
-		if toml.Unmarshal(b, &document) != nil {
-			return nil
+		imports, hasImports := document["imports"].([]any)
+		if i == 0 && !hasImports && unit != "crio.service" && len(s.glob(defaultImports)) > 0 {
+			running, err := version.ParseGeneric(s.runtimeVersion())
+			if err != nil {
+				return nil, false
+			}
+			if hasDefaultImports(running) {
+				imports = []any{defaultImports}
+			}
 		}
-		imports, _ := document["imports"].([]any)
 		for _, x := range imports {
 			pattern := fmt.Sprint(x)
 			if !path.IsAbs(pattern) {
@@ -49,7 +58,25 @@ func (s *Source) runtimeConfig(unit string, args []string) []host.Assignment {
 		}
 		flatten(all, files[i], "", document, func(key string) bool { return !secretKey().MatchString(key) })
 	}
-	return sorted(all)
+	return sorted(all), true
+}
+
+// defaultImports are what containerd loads if its main file is missing or has no imports.
+const defaultImports = "/etc/containerd/conf.d/*.toml"
+
+// hasDefaultImports reports whether a release of containerd loads defaultImports. Source: LoadConfigWithPlugins in
+// cmd/containerd/server/config/config.go, which has it in v2.3.9 and v2.4.4, but not in v2.2.10, v2.3.8 and v2.4.3.
+func hasDefaultImports(v *version.Version) bool {
+	isBackported := v.Major() == 2 && v.Minor() == 3 && v.Patch() >= 9
+	return isBackported || v.AtLeast(version.MustParseGeneric("2.4.4"))
+}
+
+// runtimeVersion asks the container runtime, and returns "" if it does not answer.
+func (s *Source) runtimeVersion() string {
+	ctx, cancel := context.WithTimeout(context.Background(), probe.Within)
+	defer cancel()
+	r, _ := s.containers(ctx)
+	return r.Version
 }
 
 func defaultRuntimeConfig(unit string) string {

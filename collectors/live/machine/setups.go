@@ -57,7 +57,9 @@ func (s *Source) readSetup(r host.Role, name string) (host.ProgramSetup, bool) {
 	x := host.ProgramSetup{Role: r, Unit: name, Fragment: files[0], Directives: directivesOf(unit, service), Modified: map[string]time.Time{}}
 	files = append(files, service.EnvironmentFiles...)
 	if name == "containerd.service" || name == "crio.service" {
-		x.Config = s.runtimeConfig(name, service.Args())
+		if x.Config, complete = s.runtimeConfig(name, service.Args()); !complete {
+			return host.ProgramSetup{}, false
+		}
 		x.Network = s.networkConfig(cniDirectory(x.Config))
 	} else if host.RoleOf(unit.Program()) == r && !service.Incomplete {
 		x.Flags = flagsOf(r, service)
