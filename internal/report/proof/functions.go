@@ -60,7 +60,7 @@ func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []fun
 		if f.Name != function.StartPods || isAPIDown {
 			continue
 		}
-		x.IsOfNodes = true
+		x.IsOfNodes, x.StuckNodes = true, stuckNodes(rep, f, p)
 		if f.State == function.Impaired {
 			x.Nodes = badNodes(f, p)
 		}
@@ -91,16 +91,21 @@ func (x Proof) FurtherNodes(first []canary.Result) []string {
 			tried = append(tried, r.Node)
 		}
 	}
-	others := slices.DeleteFunc(slices.Clone(first[len(first)-1].Candidates), func(node string) bool { return slices.Contains(tried, node) })
-	return others[:min(len(others), maxNodes-len(tried))]
+	// A run visits the first nodes by name, so the last ones are the least likely to have been repaired.
+	candidates := slices.Concat(slices.Sorted(slices.Values(x.StuckNodes)), first[len(first)-1].Candidates)
+	slices.Reverse(candidates[:len(x.StuckNodes)])
+	var others []string
+	for _, node := range candidates {
+		if len(tried)+len(others) < maxNodes && !slices.Contains(tried, node) && !slices.Contains(others, node) {
+			others = append(others, node)
+		}
+	}
+	return others
 }
 
 // badNodes returns the nodes on which a function is bad, and that a problem names.
 func badNodes(f function.Status, p report.Problem) (nodes []string) {
-	named := []string{p.Subject.Node, p.Identity.Owner.Node}
-	for _, part := range slices.Concat(p.Parts, p.Effects) {
-		named = append(named, part.Owner.Node)
-	}
+	named := nodesOf(p)
 	for _, n := range f.Nodes {
 		if n.State.Bad() && slices.Contains(named, n.Node) && len(nodes) < maxNodes {
 			nodes = append(nodes, n.Node)
@@ -127,6 +132,11 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 			continue
 		}
 		t := x.testFunction(success.Function, seen)
+		if success.Function == function.StartPods && t.State != Fails && t.State != Pending {
+			if left, isAny := x.testStuckNodes(seen); isAny {
+				t = left
+			}
+		}
 		t.Kind, t.function = OfFunction, success.Function
 		if t.State == Passes {
 			t.Text, t.isWork = success.text, true
