@@ -164,6 +164,13 @@ lint-modules:
 test-scheduler:
 	cd lab/pending && $(GO) test $(TESTFLAGS) . -run 'Library|TestEveryDefaultFilterIsModelled' -cases 200
 
+## Regenerate every table of upstream's behaviour, up to the Kubernetes release of client-go. See CONTRIBUTING.md.
+.PHONY: tables
+tables: RANGE := internal/kube/lifecycle/lifecycle.go
+tables:
+	minor=$$($(GO) list -m -f '{{.Version}}' k8s.io/client-go | cut -d. -f2) && sed -i -E "s/(Oldest, Newest +=.*, )[0-9]+/\1$$minor/" $(RANGE)
+	$(MAKE) rbac-defaults kubeadm-table words lifecycle-table
+
 ## Regenerate the table of upstream's default roles and bindings, through the Go module proxy.
 .PHONY: rbac-defaults
 rbac-defaults:

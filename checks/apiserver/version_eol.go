@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
 //go:embed version_eol.md
@@ -76,6 +77,9 @@ func versionEOL(p *checks.Pass) {
 	end, known := endOfLife(v.Minor)
 	oldest, _ := endOfLife(oldestKnown)
 	switch {
+	case v.Minor > lifecycle.Newest:
+		p.Info(t, "%s is newer than this ktriage, which knows Kubernetes up to 1.%d", v.Git, lifecycle.Newest).
+			Note(checks.NoteDetail, "flags, feature gates and metrics that are new or renamed are not checked; upgrade ktriage")
 	case kind.Managed() && !kind.Away:
 		p.Nothing(t, "%s has its own support calendar", kind.Distribution)
 	case !known && v.Minor >= oldestKnown:

@@ -1,8 +1,8 @@
 // Package kubeadm computes what kubeadm writes for a version and a ClusterConfiguration: the static pods of the control
 // plane, and the kubelet's configuration.
 //
-// "make kubeadm-table" generates table.txt by running kubeadm 1.29 to 1.34. Versions 1.35 to 1.37 were not run: their
-// differences were read from cmd/kubeadm/app at v1.35.12, v1.36.8 and v1.37.2. The rules that depend on the
+// "make kubeadm-table" generates table.txt by running kubeadm 1.29 to 1.34. Versions 1.35 to 1.38 were not run: their
+// differences were read from cmd/kubeadm/app at v1.35.12, v1.36.8, v1.37.2 and v1.38.0. The rules that depend on the
 // configuration are code, and are tested against the same binaries. No feature gate of kubeadm changes a flag, mount or probe.
 //
 // The cluster does not store kubeadm's patches, or that its CA is external, which empties the controller manager's

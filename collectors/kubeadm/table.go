@@ -5,13 +5,15 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
 //go:embed table.txt
 var table string
 
 // The minor versions that the table covers.
-const oldest, newest = 29, 37
+const oldest, newest = lifecycle.Oldest, lifecycle.Newest
 
 // A kind is what a row describes.
 type kind string

@@ -123,7 +123,7 @@
 //
 // # Edits that can lose data or pods
 //
-// A table says what a change can destroy, for each flag and kubelet setting of Kubernetes 1.29 to 1.37 and etcd 3.5 to
+// A table says what a change can destroy, for each flag and kubelet setting of Kubernetes 1.29 to 1.38 and etcd 3.5 to
 // 3.7. Such an edit or undo is refused unless it is seen to be safe. A pod has something to lose if it has no
 // controller, or has files in an emptyDir volume. As with kubectl drain, DaemonSet pods do not count.
 //

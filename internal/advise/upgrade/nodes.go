@@ -12,8 +12,9 @@ import (
 const (
 	// failCgroupV1 is the release from which that field of the kubelet defaults to true.
 	failCgroupV1 = 35
-	// containerd's RELEASES.md lists no 1.x for 1.36. The changelog of 1.37 says that 1.38 needs the CRI call RuntimeConfig, which 1.x lacks.
-	containerd1Unsupported, containerd1Refused = 36, 38
+	// containerd's RELEASES.md lists no 1.x for 1.36. A later kubelet will need the CRI call RuntimeConfig, which 1.x lacks.
+	// The kubelet 1.38 still starts without it, and announces the end for 1.39 (getCgroupDriverFromCRI in cmd/kubelet/app/server.go).
+	containerd1Unsupported, containerd1Refused = 36, 39
 )
 
 func (p *pass) nodes() {

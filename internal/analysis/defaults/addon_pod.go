@@ -5,7 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// CoreDNSPod returns the settings that kubeadm gives CoreDNS's pods. They are the same from 1.29 to 1.37
+// CoreDNSPod returns the settings that kubeadm gives CoreDNS's pods. They are the same from 1.29 to 1.38
 // (cmd/kubeadm/app/phases/addons). Containers and volumes are abridged.
 func CoreDNSPod() corev1.PodSpec {
 	return corev1.PodSpec{

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
 // A table has a line "KIND [NAMESPACE/]NAME [ROLE]" for each object. Indented below it are a binding's subjects, or a role's
@@ -31,7 +32,7 @@ const (
 )
 
 // The minor versions in upstream.txt.
-const oldest, newest = 29, 37
+const oldest, newest = lifecycle.Oldest, lifecycle.Newest
 
 // A Default is a role or a binding as it is created.
 type Default struct {

@@ -15,7 +15,7 @@ var sandboxImageKeys = []string{".sandbox_image", ".pinned_images.sandbox", ".pa
 
 // pauseTags has kubeadm's PauseVersion (cmd/kubeadm/app/constants) by minor version, for the releases in which kubeadm no longer
 // passes the image to the kubelet.
-var pauseTags = map[int]string{35: "3.10.1", 36: "3.10.2", 37: "3.10.2"}
+var pauseTags = map[int]string{35: "3.10.1", 36: "3.10.2", 37: "3.10.2", 38: "3.10.2"}
 
 // addSandboxImage gives a runtime's sandbox image a good value, if no other source has one. Removing the setting would select
 // the runtime's default, which a node without a registry lacks too.

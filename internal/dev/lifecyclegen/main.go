@@ -7,9 +7,11 @@ import (
 	"log"
 	"os"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
-// The releases to read, without gaps. Package lifecycle has their range.
+// The releases to read, without gaps. A later minor version, up to lifecycle.Newest, is read at its first release.
 var (
 	kubernetesReleases = []string{"v1.29.6", "v1.30.14", "v1.31.14", "v1.32.13", "v1.33.13", "v1.34.4", "v1.35.12", "v1.36.8", "v1.37.3"}
 	etcdReleases       = []string{"v3.5.37", "v3.6.18", "v3.7.5"}
@@ -20,6 +22,9 @@ var etcdFloors = map[int]string{6: "3.5.32", 7: "3.6.11"}
 
 func main() {
 	log.SetFlags(0)
+	for minor := lifecycle.Oldest + len(kubernetesReleases); minor <= lifecycle.Newest; minor++ {
+		kubernetesReleases = append(kubernetesReleases, fmt.Sprintf("v1.%d.0", minor))
+	}
 	var kubernetes, etcd history
 	for _, v := range kubernetesReleases {
 		log.SetPrefix("Kubernetes " + v + ": ")

@@ -14,9 +14,11 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/ktriage/ktriage/internal/kube/lifecycle"
 )
 
-const oldest, newest = 29, 37
+const oldest, newest = lifecycle.Oldest, lifecycle.Newest
 
 type ref struct{ Kind, Namespace, Name string }
 

@@ -14,9 +14,9 @@ import (
 	"strings"
 )
 
-// The releases that the table covers.
+// The releases that this table and the other tables of upstream's behaviour cover. make tables sets Newest to that of client-go.
 const (
-	Oldest, Newest         = 29, 37
+	Oldest, Newest         = 29, 38
 	OldestEtcd, NewestEtcd = 5, 7
 )
 

@@ -38,7 +38,11 @@ var apiServerRows = []Row{
 	{names: "etcd-compaction-interval", serves: read, Unset: "5m", Hazard: deletesSooner("old revisions in etcd")},
 	{names: "etcd-count-metric-poll-period etcd-db-metric-poll-interval etcd-healthcheck-timeout etcd-readycheck-timeout", serves: read},
 	{names: "encryption-provider-config-automatic-reload storage-backend storage-initialization-timeout", serves: read},
-	{names: "watch-cache watch-cache-sizes default-watch-cache-size", serves: read},
+	{names: "watch-cache watch-cache-sizes watch-cache-max-events default-watch-cache-size", serves: read},
+	{
+		names: "storage-compression-config", serves: read,
+		Hazard: hazard(LosesData, Refuse, "objects are stored compressed, which API servers before 1.38 cannot read"),
+	},
 	// Every media type can be read, whichever is written.
 	{names: "storage-media-type delete-collection-workers lease-reuse-duration-seconds", serves: write},
 	{names: "event-ttl", Unset: "1h", Hazard: deletesSooner("new Events")},
@@ -182,7 +186,8 @@ var apiServerRows = []Row{
 		Hazard: locksOut("the users of an authenticating proxy may no longer be recognised"),
 	},
 	{names: "enable-aggregator-routing", Proof: by(TryAggregation)},
-	{names: "aggregator-reject-forwarding-redirect"},
+	{names: "aggregator-reject-forwarding-redirect enable-endpoint-load-metrics"},
+	{names: "disable-pod-subresources", serves: kubelets},
 
 	// Coordinated leader election.
 	{

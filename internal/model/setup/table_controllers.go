@@ -13,7 +13,7 @@ var controllerManagerRows = []Row{
 	// The client, and which controllers run.
 	{names: "!kubeconfig", serves: reconcile, Ref: Ref{To: Kubeconfig}, Proof: byMainJob},
 	{names: "!use-service-account-credentials leader-elect", serves: reconcile, Proof: byMainJob},
-	{names: leaderElectionFlags, serves: reconcile},
+	{names: leaderElectionFlags + " leader-elect-recovery-deadline", serves: reconcile},
 	{names: "master kube-api-content-type enable-leader-migration leader-migration-config", serves: reconcile},
 	{names: "controllers", serves: reconcile, Hazard: releasesEvictions.only(resumesEvictions)},
 	{names: "controller-start-interval enable-garbage-collector feature-gates emulated-version min-compatibility-version", serves: reconcile},
@@ -27,6 +27,7 @@ var controllerManagerRows = []Row{
 	{names: `concurrent-cron-job-syncs concurrent-daemonset-syncs concurrent-device-taint-eviction-syncs concurrent-disruption-syncs
 		concurrent-ephemeralvolume-syncs concurrent-horizontal-pod-autoscaler-syncs concurrent-job-syncs concurrent-namespace-syncs
 		concurrent-rc-syncs concurrent-resource-quota-syncs concurrent-resourceclaim-syncs concurrent-serviceaccount-token-syncs
+		concurrent-eviction-request-syncs concurrent-imperative-eviction-responder-syncs
 		concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs concurrent-validating-admission-policy-status-syncs`, serves: reconcile},
 	{names: "min-resync-period namespace-sync-period resource-quota-sync-period", serves: reconcile},
 
@@ -93,9 +94,11 @@ var controllerManagerRows = []Row{
 	{
 		names: `cluster-signing-kube-apiserver-client-cert-file cluster-signing-kube-apiserver-client-key-file
 			cluster-signing-kubelet-client-cert-file cluster-signing-kubelet-client-key-file cluster-signing-kubelet-serving-cert-file
-			cluster-signing-kubelet-serving-key-file cluster-signing-legacy-unknown-cert-file cluster-signing-legacy-unknown-key-file`,
+			cluster-signing-kubelet-serving-key-file cluster-signing-legacy-unknown-cert-file cluster-signing-legacy-unknown-key-file
+			service-serving-signer-cert service-serving-signer-key service-serving-trust-bundle`,
 		Hazard: locksOut("new certificates are rejected unless their CA is trusted"),
 	},
+	{names: "cluster-domain", Unset: "cluster.local", Hazard: locksOut("new serving certificates of Services have other DNS names")},
 	{names: "cluster-signing-duration", Unset: "8760h", Hazard: locksOut("new certificates expire sooner").only(isLowered)},
 	{
 		names: "legacy-service-account-token-clean-up-period", serves: authn, Unset: "8760h",

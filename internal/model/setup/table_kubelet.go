@@ -59,6 +59,7 @@ var kubeletRows = []Row{
 	{names: "kubeAPIBurst", serves: pods, Unset: "100", Proof: by(TryNodeReady).unlessLowered()},
 	{names: "contentType configMapAndSecretChangeDetectionStrategy bootstrap-kubeconfig", serves: pods},
 	{names: "rotateCertificates", Unset: "false", Hazard: locksOut("the kubelet's client certificate is not renewed before it expires").only(isTurnedOff)},
+	{names: "clientCertificateKeyAlgorithm serverCertificateKeyAlgorithm", Hazard: locksOut("a peer may not accept the keys of new certificates")},
 	{names: "cert-dir", Unset: "/var/lib/kubelet/pki", Hazard: locksOut("the kubelet no longer finds its certificates")},
 	{names: "eventBurst eventRecordQPS"},
 
