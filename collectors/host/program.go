@@ -82,6 +82,8 @@ type ProgramSetup struct {
 	// Config and Network are set for a container runtime: its TOML configuration, and the CNI configuration that it uses.
 	Config  []Assignment `json:"config,omitempty"`
 	Network []Assignment `json:"network,omitempty"`
+	// MayImport are the drop-ins that only some releases of containerd load, if its release is unknown. Config is then empty.
+	MayImport []string `json:"mayImport,omitempty"`
 	// Modified has the mtime of each file.
 	Modified map[string]time.Time `json:"modified,omitempty"`
 }

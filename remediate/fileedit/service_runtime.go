@@ -28,6 +28,9 @@ func (s *serviceEdit) changeKey(setup host.ProgramSetup, c edit.Change, edited m
 		assignments = setup.Network
 		set = content.SetJSON
 	}
+	if len(setup.MayImport) > 0 {
+		return unknownImports(setup.MayImport[0])
+	}
 	file := fileFor(assignments, c.Name)
 	if file == "" {
 		return fmt.Errorf("%s has no configuration for %s that can be parsed; edit it by hand", s.unit, c.Name)
@@ -47,6 +50,11 @@ func (s *serviceEdit) changeKey(setup host.ProgramSetup, c edit.Change, edited m
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	return nil
+}
+
+func unknownImports(file string) error {
+	return usererr.Hint(fmt.Errorf("only some releases of containerd load %s, and this one does not tell its version", file),
+		"say which files it loads, with imports in its config.toml")
 }
 
 // fileFor returns the file that has a key, or else the one that has most of its tables.
@@ -178,6 +186,11 @@ func (s *serviceEdit) checkUnloadedStorage(setup host.ProgramSetup) error {
 	i := slices.IndexFunc(processes, isContainerd)
 	if i < 0 || !s.restartsRuntime() {
 		return nil
+	}
+	for _, file := range setup.MayImport {
+		if setup.Modified[file].After(processes[i].Started.Add(startTimeError)) {
+			return unknownImports(file)
+		}
 	}
 	edited := s.changedKeys(txn.Forward, content.TOMLKeys, s.configs...)
 	for _, a := range setup.Config {

@@ -17,8 +17,8 @@ func UnusableCNI(c Config) *host.CNIConfig { return newSource(c, nil).unusableCN
 
 // unusableCNI inspects the configuration file that the runtime would load.
 func (s *Source) unusableCNI() *host.CNIConfig {
-	runtime, isKnown := host.Files{Setups: s.setups(s.node())}.SetupOf(host.Runtime)
-	if !isKnown && len(s.glob(defaultImports)) > 0 { // one of them may move the configurations or the plugins
+	runtime, _ := host.Files{Setups: s.setups(s.node())}.SetupOf(host.Runtime)
+	if len(runtime.MayImport) > 0 { // one of them may move the configurations or the plugins
 		return nil
 	}
 	files := s.cniFiles(cniDirectory(runtime.Config))

@@ -25,9 +25,9 @@ import (
 const maxConfigFiles = 50
 
 // runtimeConfig reads a runtime's TOML file, and then those that it imports or that its drop-in directory has. It returns
-// no settings if one of them cannot be parsed, which the runtime's own log reports. It reports false if it cannot tell which
-// files the runtime loads.
-func (s *Source) runtimeConfig(unit string, args []string) (_ []host.Assignment, isKnown bool) {
+// no settings if one of them cannot be parsed, which the runtime's own log reports. If it cannot tell whether the
+// runtime loads some files, it returns those instead.
+func (s *Source) runtimeConfig(unit string, args []string) (_ []host.Assignment, mayImport []string) {
 	flags := cmdline.Values(args)
 	files := []string{cmp.Or(flags["config"], flags["c"], defaultRuntimeConfig(unit))}
 	if unit == "crio.service" {
@@ -37,13 +37,13 @@ func (s *Source) runtimeConfig(unit string, args []string) (_ []host.Assignment,
 	for i := 0; i < min(len(files), maxConfigFiles); i++ {
 		var document map[string]any // empty for a missing file: the defaults apply
 		if b, err := readSome(s.at(files[i]), smallFile); err == nil && toml.Unmarshal(b, &document) != nil {
-			return nil, true
+			return nil, nil
 		}
 		imports, hasImports := document["imports"].([]any)
 		if i == 0 && !hasImports && unit != "crio.service" && len(s.glob(defaultImports)) > 0 {
 			running, err := version.ParseGeneric(s.runtimeVersion())
 			if err != nil {
-				return nil, false
+				return nil, s.glob(defaultImports)
 			}
 			if hasDefaultImports(running) {
 				imports = []any{defaultImports}
@@ -58,7 +58,7 @@ func (s *Source) runtimeConfig(unit string, args []string) (_ []host.Assignment,
 		}
 		flatten(all, files[i], "", document, func(key string) bool { return !secretKey().MatchString(key) })
 	}
-	return sorted(all), true
+	return sorted(all), nil
 }
 
 // defaultImports are what containerd loads if its main file is missing or has no imports.

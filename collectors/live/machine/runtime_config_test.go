@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/ktriage/ktriage/collectors/host"
 )
 
 func TestReleasesOfContainerdWithDefaultImports(t *testing.T) {
@@ -30,6 +32,11 @@ func TestADropInThatContainerdMayLoadKeepsACNIFileFromBeingBlamed(t *testing.T) 
 		}
 		if got := UnusableCNI(Config{Root: root}); (got != nil) != wantFlaw {
 			t.Errorf("with %s: got %+v", main, got)
+		}
+		// An undo or a restart needs the unit, also while containerd is down.
+		setup, _, ok := DescribeService(Config{Root: root}, host.Runtime, "containerd.service")
+		if isUnknown := main == "version = 3"; !ok || (len(setup.MayImport) > 0) != isUnknown {
+			t.Errorf("with %s: got the setup %+v, %t", main, setup, ok)
 		}
 	}
 }

@@ -57,9 +57,8 @@ func (s *Source) readSetup(r host.Role, name string) (host.ProgramSetup, bool) {
 	x := host.ProgramSetup{Role: r, Unit: name, Fragment: files[0], Directives: directivesOf(unit, service), Modified: map[string]time.Time{}}
 	files = append(files, service.EnvironmentFiles...)
 	if name == "containerd.service" || name == "crio.service" {
-		if x.Config, complete = s.runtimeConfig(name, service.Args()); !complete {
-			return host.ProgramSetup{}, false
-		}
+		x.Config, x.MayImport = s.runtimeConfig(name, service.Args())
+		files = append(files, x.MayImport...)
 		x.Network = s.networkConfig(cniDirectory(x.Config))
 	} else if host.RoleOf(unit.Program()) == r && !service.Incomplete {
 		x.Flags = flagsOf(r, service)

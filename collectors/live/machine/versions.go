@@ -114,6 +114,9 @@ func (s *Source) configurationFiles(n host.Node, files host.Files) (all []host.V
 			for _, a := range x.Config {
 				add(x.Role, host.RuntimeFile, a.File, "")
 			}
+			for _, file := range x.MayImport {
+				add(x.Role, host.RuntimeFile, file, "")
+			}
 			if len(x.Config) == 0 { // it is missing or invalid
 				add(x.Role, host.RuntimeFile, defaultRuntimeConfig(x.Unit), "")
 			}
