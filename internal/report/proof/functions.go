@@ -60,7 +60,8 @@ func (x *Proof) addFunctions(rep *report.Report, p report.Problem, stopped []fun
 		if f.Name != function.StartPods || isAPIDown {
 			continue
 		}
-		x.IsOfNodes, x.StuckNodes = true, stuckNodes(rep, f, p)
+		x.IsOfNodes = true
+		x.addStuckNodes(rep, f, p)
 		if f.State == function.Impaired {
 			x.Nodes = badNodes(f, p)
 		}
@@ -132,7 +133,7 @@ func (x Proof) testFunctions(seen Observation) (all []Test) {
 			continue
 		}
 		t := x.testFunction(success.Function, seen)
-		if success.Function == function.StartPods && t.State != Fails && t.State != Pending {
+		if success.Function == function.StartPods && t.State != Fails && t.State != Pending && t.State != Better {
 			if left, isAny := x.testStuckNodes(seen); isAny {
 				t = left
 			}
@@ -173,6 +174,11 @@ func (x Proof) testFunction(f function.Function, seen Observation) Test {
 // datingMargin allows for the interval of a kubelet's status reports.
 const datingMargin = 5 * time.Minute
 
+// isOlder reports whether another problem began well before the proof's.
+func (x Proof) isOlder(p report.Problem) bool {
+	return !p.FirstSeen.IsZero() && p.FirstSeen.Before(x.Began.Add(-datingMargin))
+}
+
 // cutOffNodes describes the nodes that are NotReady or silent since an outage of the API server, or returns "".
 // A node that was down long before it is another problem.
 func (x Proof) cutOffNodes(rep *report.Report) string {
@@ -181,9 +187,8 @@ func (x Proof) cutOffNodes(rep *report.Report) string {
 		return ""
 	}
 	for _, p := range rep.Problems {
-		isOlder := !p.FirstSeen.IsZero() && p.FirstSeen.Before(x.Began.Add(-datingMargin))
 		isOfKubelet := isSilence(p.Condition) || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return isSilence(s.Condition) })
-		if nodes := badNodes(rep.Functions[i], p); len(nodes) > 0 && isOfKubelet && !isOlder {
+		if nodes := badNodes(rep.Functions[i], p); len(nodes) > 0 && isOfKubelet && !x.isOlder(p) {
 			return "new pods do not start on " + checks.List(nodes, maxNodes)
 		}
 	}
@@ -208,16 +213,22 @@ func failsNow(name function.Function, rep *report.Report) bool {
 // try reads the canaries. A stage that failed for the sake of another function leaves this one untried.
 func (x Proof) try(f function.Function, canaries []canary.Result) Test {
 	all := Test{State: Passes}
+	var started []string
 	for i, result := range canaries {
-		isOfOtherNode := len(x.Nodes) > 0 && i >= len(x.Nodes)
+		isOfOtherNode := i >= max(len(x.Nodes), 1) && (len(x.Nodes) > 0 || (x.IsOfNodes && f == function.StartPods))
 		switch t := tryWith(f, result); {
 		case !isOfOtherNode && t.State == Fails:
 			return t
 		case !isOfOtherNode && t.State == Idle:
 			all = t
+		case !isOfOtherNode:
+			started = append(started, result.Node)
 		case t.State == Fails && f == function.StartPods && all.State == Passes:
+			if len(x.Nodes) > 0 {
+				started = x.Nodes
+			}
 			all = Test{State: Better, otherNode: result.Node, Text: fmt.Sprintf("new pods start on %s, but not on %s: %s",
-				checks.List(x.Nodes, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
+				checks.List(started, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
 		}
 	}
 	return all

@@ -3,7 +3,7 @@
 //
 //   - A finding ends, such as a Lease that is not renewed or a namespace that is not deleted (findings.go).
 //   - A function works, such as scheduling. Where it can, ktriage tries it with a test pod (functions.go).
-//     If pods did not start on several nodes, none of those may still be stuck (stuck_nodes.go).
+//     If pods did not start on some nodes, no node may still be stuck, unless it has another fault (stuck_nodes.go).
 //   - The pods that were held up move on (victims.go).
 //   - A latency is back near its usual value (latency.go).
 //   - The instances that did not take over from a failed leader work too (standbys.go).
@@ -46,8 +46,9 @@ type Proof struct {
 	Functions []function.Function `json:"functions,omitempty"`
 	// Nodes are those on which pods did not start, if they did on others.
 	Nodes []string `json:"nodes,omitempty"`
-	// StuckNodes are all those on which pods did not start, unless a problem of another kind explains that.
-	StuckNodes []string `json:"stuckNodes,omitempty"`
+	// StuckNodes are those that the report listed as starting no pods. It lists only a few. ExcusedNodes have another fault.
+	StuckNodes   []string `json:"stuckNodes,omitempty"`
+	ExcusedNodes []string `json:"excusedNodes,omitempty"`
 	// IsOfNodes says that the problem itself kept pods from starting, on some nodes or on all.
 	IsOfNodes bool `json:"isOfNodes,omitempty"`
 	// KubeletsReconnect says that the API server was down. Each kubelet then comes back at its own time.

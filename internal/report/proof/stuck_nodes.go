@@ -1,7 +1,6 @@
 package proof
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -19,44 +18,48 @@ func nodesOf(p report.Problem) []string {
 	return named
 }
 
-// stuckNodes returns the nodes that may have a problem's fault. The run has seen its cause only on those that it has visited,
-// so the others can be a problem of their own, with the same symptom.
-func stuckNodes(rep *report.Report, startPods function.Status, p report.Problem) (nodes []string) {
-	var ofOtherFaults []string
+// addStuckNodes tells the nodes that may have a problem's fault from those that have another. The run has seen the cause only
+// on the nodes that it has visited, so the others can be a problem of their own, with the same symptom and about as old.
+func (x *Proof) addStuckNodes(rep *report.Report, startPods function.Status, p report.Problem) {
+	own := nodesOf(p)
 	for _, other := range rep.Problems {
 		hasCondition := func(s report.Symptom) bool { return s.Condition == other.Condition }
-		if other.ID != p.ID && other.Condition != p.Condition && !slices.ContainsFunc(p.Symptoms, hasCondition) {
-			ofOtherFaults = append(ofOtherFaults, nodesOf(other)...)
+		isAlike := other.Condition == p.Condition || slices.ContainsFunc(p.Symptoms, hasCondition)
+		if isAlike && !x.isOlder(other) {
+			continue
+		}
+		for _, node := range nodesOf(other) {
+			if node != "" && !slices.Contains(own, node) && !slices.Contains(x.ExcusedNodes, node) {
+				x.ExcusedNodes = append(x.ExcusedNodes, node)
+			}
 		}
 	}
-	own := nodesOf(p)
+	x.StuckNodes = x.stuckIn(startPods)
+}
+
+func (x Proof) stuckIn(startPods function.Status) (nodes []string) {
 	for _, n := range startPods.Nodes {
-		if n.State.Bad() && (slices.Contains(own, n.Node) || !slices.Contains(ofOtherFaults, n.Node)) {
+		if n.State.Bad() && !slices.Contains(x.ExcusedNodes, n.Node) {
 			nodes = append(nodes, n.Node)
 		}
 	}
 	return nodes
 }
 
-// testStuckNodes counts the nodes on which pods still do not start. It reports false if there is none.
+// testStuckNodes names the nodes on which pods still do not start, and reports whether there is one.
+// A test pod that has started on a node outweighs the errors of older pods there.
 func (x Proof) testStuckNodes(seen Observation) (Test, bool) {
 	i := slices.IndexFunc(seen.Report.Functions, func(f function.Status) bool { return f.Name == function.StartPods })
-	if i < 0 {
+	if !x.IsOfNodes || i < 0 {
 		return Test{}, false
 	}
-	var left []string
-	for _, n := range seen.Report.Functions[i].Nodes {
-		hasStartedThere := func(r canary.Result) bool { return r.Node == n.Node && tryWith(function.StartPods, r).State == Passes }
-		if n.State.Bad() && slices.Contains(x.StuckNodes, n.Node) && !slices.ContainsFunc(seen.Canaries, hasStartedThere) {
-			left = append(left, n.Node)
-		}
-	}
+	left := slices.DeleteFunc(x.stuckIn(seen.Report.Functions[i]), func(node string) bool {
+		return slices.ContainsFunc(seen.Canaries, func(r canary.Result) bool {
+			return r.Node == node && tryWith(function.StartPods, r).State == Passes
+		})
+	})
 	if len(left) == 0 {
 		return Test{}, false
 	}
-	text := fmt.Sprintf("new pods still do not start on %d of %d nodes: %s", len(left), len(x.StuckNodes), checks.List(left, maxNodes))
-	if len(left) == len(x.StuckNodes) {
-		return Test{State: Fails, Text: text}, true
-	}
-	return Test{State: Better, Text: text, otherNode: left[0]}, true
+	return Test{State: Better, Text: "new pods still do not start on " + checks.List(left, maxNodes), otherNode: left[0]}, true
 }

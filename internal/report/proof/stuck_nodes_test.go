@@ -33,26 +33,38 @@ func startedOn(nodes ...string) (all []canary.Result) {
 	return all
 }
 
-func TestThreeRepairedWorkersOfFortyAreOnlyAnImprovement(t *testing.T) {
-	x := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 40, function.Fails).proof(t)
-	if got, want := x.FurtherNodes(startedOn(worker(1))), []string{worker(40), worker(39)}; !slices.Equal(got, want) {
+func TestRepairingSomeOfTheStuckWorkersIsOnlyAnImprovement(t *testing.T) {
+	x := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 5, function.Fails).proof(t) // a report lists five nodes
+	if got, want := x.FurtherNodes(startedOn(worker(1))), []string{worker(5), worker(4)}; !slices.Equal(got, want) {
 		t.Errorf("got further test pods on %v, want them on %v", got, want)
 	}
-	tried := startedOn(worker(1), worker(2), worker(3))
-	after := at(time.Minute).finding("cni", checks.OK).problem("sandboxes", "pods").stuckOn(4, 40, function.Impaired)
-	if got := expect(t, "37 are left", x, after, Improved, "on 37 of 40 nodes", tried...); got.OtherNode() != worker(4) {
-		t.Errorf("got the next node %q, want %s", got.OtherNode(), worker(4))
+	after := func(first, last int) *state {
+		return at(time.Minute).finding("cni", checks.OK).problem("sandboxes", "pods").stuckOn(first, last, function.Impaired)
 	}
-	after = at(time.Minute).finding("cni", checks.OK).problem("sandboxes", "pods").stuckOn(1, 3, function.Impaired)
-	expect(t, "only old errors are left", x, after, Fixed, "new pods start", tried...)
+	failed := canaryUpTo(canary.Ready, canary.Failed)
+	failed.Node = worker(5)
+	expect(t, "three were repaired", x, after(4, 8), Improved, "start on w-01, but not on w-05", append(startedOn(worker(1)), failed)...)
+	expect(t, "none was repaired", x, after(1, 5), NotFixed, "failed", failed)
+
+	tried := startedOn(worker(1), worker(5), worker(4))
+	if got := expect(t, "the listed ones were repaired", x, after(6, 10), Improved, "do not start on w-06", tried...); got.OtherNode() != worker(6) {
+		t.Errorf("got the next node %q, want %s", got.OtherNode(), worker(6))
+	}
+	expect(t, "only old errors are left", x, after(4, 5), Fixed, "new pods start", tried...)
 }
 
 func TestAWorkerWithAnotherFaultDoesNotHoldUpTheProof(t *testing.T) {
-	isDown := func(r *report.Report) {
-		last := &r.Problems[len(r.Problems)-1]
-		last.Condition, last.Subject.Node = condition.NodeNotReady, worker(2)
+	for name, describe := range map[string]func(*report.Problem){
+		"another kind": func(p *report.Problem) { p.Condition = condition.NodeNotReady },
+		"much older":   func(p *report.Problem) { p.FirstSeen = repaired.Add(-24 * time.Hour) },
+	} {
+		onSecond := func(r *report.Report) {
+			last := &r.Problems[len(r.Problems)-1]
+			last.Subject.Node = worker(2)
+			describe(last)
+		}
+		x := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 2, function.Fails).problem("down", "node").with(onSecond).proof(t)
+		after := at(time.Minute).finding("cni", checks.OK).problem("down", "node").with(onSecond).stuckOn(2, 2, function.Impaired)
+		expect(t, name, x, after, Fixed, "new pods start", startedOn(worker(1))...)
 	}
-	x := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 2, function.Fails).problem("down", "node").with(isDown).proof(t)
-	after := at(time.Minute).finding("cni", checks.OK).problem("down", "node").with(isDown).stuckOn(2, 2, function.Impaired)
-	expect(t, "it is still down", x, after, Fixed, "new pods start", startedOn(worker(1))...)
 }
