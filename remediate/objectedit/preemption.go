@@ -159,7 +159,7 @@ func (w *workload) victims(pod *corev1.Pod, replaces bool, nodes []*corev1.Node,
 // wait for terminating pods.
 func (w *workload) oldPodsDuringRollout(old int) []int {
 	surge := w.Spec.UpdateStrategy.RollingUpdate.MaxSurge.String()
-	if overlaps := (w.Kind == "Deployment" && w.Spec.Strategy["type"] != "Recreate") || (surge != "0" && surge != "0%"); overlaps {
+	if overlaps := (w.Kind == "Deployment" && !w.isRecreated()) || (surge != "0" && surge != "0%"); overlaps {
 		return slices.Compact([]int{0, old / 3, 2 * old / 3, old})
 	}
 	return []int{0}

@@ -96,10 +96,17 @@ func (w *workload) rolls(old *workload) bool {
 		(!equal(w.Spec.Template, old.Spec.Template) || resumes)
 }
 
+// isRecreated reports whether a Deployment or a StatefulSet stops all its pods at once.
+func (w *workload) isRecreated() bool {
+	return w.Spec.Strategy["type"] == "Recreate" || w.Spec.UpdateStrategy.Type == "Recreate"
+}
+
 // disturbance says what an edit does to the running replicas.
 func (w *workload) disturbance(old *workload) string {
 	running, stop := old.available(), max(0, old.available()-w.desired())
 	switch {
+	case w.rolls(old) && w.isRecreated() && running > 0:
+		return "stops " + checks.Count(running, "running replica") + " before any new pod starts, because the strategy is Recreate"
 	case w.rolls(old) && stop > 0:
 		return fmt.Sprintf("stops %d and restarts %d of %s", stop, running-stop, checks.Count(running, "running replica"))
 	case w.rolls(old) && running > 0:
@@ -173,7 +180,7 @@ func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
 		p.err = fmt.Errorf("available replicas fell from %d to %d", r.old.available(), w.available())
 	case !w.rolls(r.old) && !grows:
 		return p
-	case p.ready == 0 && w.Kind == "StatefulSet" && len(r.unready) > 0:
+	case p.ready == 0 && w.Kind == "StatefulSet" && !w.isRecreated() && len(r.unready) > 0:
 		p.waiting = "the new template is untried: a StatefulSet waits for pod " + r.unready[0] + ", which was not ready before; delete that pod"
 		return p
 	case p.ready == 0:

@@ -188,7 +188,7 @@ func (x controller) restart() []checks.Remedy {
 	cost := effect.Cost{Confined: true, Undo: effect.Needless, GivesUp: "the log of pod " + x.Pod.Name}
 	if x.Workload.Want > 1 {
 		cost.Confined = false
-		cost.Restarts = "all its pods, one after the other"
+		cost.Restarts = "all its pods"
 	}
 	return x.replacePods("restart "+x.Workload.String(), cost)
 }
