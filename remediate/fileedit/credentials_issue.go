@@ -50,7 +50,6 @@ func issue(
 		Subject:               pkix.Name{CommonName: r.CommonName, Organization: r.Groups},
 		NotBefore:             ca.NotBefore,
 		NotAfter:              now.Add(min(validity, ca.NotAfter.Sub(now))),
-		KeyUsage:              x509.KeyUsageKeyEncipherment | x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:           c.Usages,
 		BasicConstraintsValid: true,
 	}
@@ -68,6 +67,7 @@ func issue(
 	if err != nil {
 		return nil, nil, err
 	}
+	template.KeyUsage = pki.KeyUsage(private.Public())
 	der, err := x509.CreateCertificate(rand.Reader, template, ca, private.Public(), caKey)
 	if err != nil {
 		return nil, nil, err

@@ -6,6 +6,7 @@ import (
 	"crypto/mldsa"
 	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"io"
 	"maps"
@@ -316,5 +317,8 @@ func TestAPostQuantumKeyIsReplacedByOneOfItsKind(t *testing.T) {
 	r.must(err)
 	if got := pki.AlgorithmOf(pair.Leaf.PublicKey); got != "ML-DSA-65" {
 		t.Errorf("got a key of the kind %q", got)
+	}
+	if pair.Leaf.KeyUsage != x509.KeyUsageDigitalSignature {
+		t.Errorf("got the key usage %v", pair.Leaf.KeyUsage)
 	}
 }

@@ -120,7 +120,7 @@ func selfSign(expired *x509.Certificate, secret corev1.Secret, now time.Time) (*
 			IPAddresses:           expired.IPAddresses,
 			NotBefore:             now.Add(-time.Hour), // the API server's clock may be behind
 			NotAfter:              now.AddDate(0, 0, pki.DefaultDays),
-			KeyUsage:              x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment,
+			KeyUsage:              pki.KeyUsage(key.Public()),
 			ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 			BasicConstraintsValid: true,
 		}

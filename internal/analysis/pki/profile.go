@@ -28,6 +28,14 @@ func AlgorithmOf(public any) Algorithm {
 	return ""
 }
 
+// KeyUsage returns that of a new certificate. As in kubeadm 1.38, only an RSA key may encipher keys.
+func KeyUsage(public any) x509.KeyUsage {
+	if _, isRSA := public.(*rsa.PublicKey); isRSA {
+		return x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment
+	}
+	return x509.KeyUsageDigitalSignature
+}
+
 // A Profile is what a new certificate keeps of the operator's choices, besides its names. Each field may be zero.
 type Profile struct {
 	Algorithm Algorithm `json:"algorithm,omitempty"`
