@@ -66,13 +66,15 @@ test-properties:
 
 ## Run one tier of tests (see internal/dev/tier).
 .PHONY: test-replay test-slow test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus test-integration test-race test-race-long
-using = $$(grep -rliE --include='*_test.go' 'tier\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+SLOW := slow|sample|add
+using = $$(grep -rliE --include='*_test.go' '(tier|fuzzseed)\.($(1))' cmd checks collectors remediate internal | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+test-slow: USES := $(SLOW)
 test-replay test-slow test-etcd test-large test-browser test-oracle test-ssh test-upstream test-corpus: test-%:
-	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$*)
+	KTRIAGE_TEST_TIER=$* $(GO) test $(TESTFLAGS) -short -timeout 30m $(call using,$(or $(USES),$*))
 
 ## Run the tiers that make test leaves out.
 test-integration:
-	KTRIAGE_TEST_TIER=slow,etcd,large,browser,oracle,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,slow|etcd|large|browser|oracle|ssh|upstream|corpus)
+	KTRIAGE_TEST_TIER=slow,etcd,large,browser,oracle,ssh,upstream,corpus $(GO) test $(TESTFLAGS) -timeout 30m $(call using,$(SLOW)|etcd|large|browser|oracle|ssh|upstream|corpus)
 
 ## Run the race detector on the concurrent packages, or (long) on the whole program with real etcd.
 # Neither replays the captures: internal/run covers that path.
@@ -122,7 +124,7 @@ bench:
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
 ## Fuzz each target, or those in PKG, for FUZZTIME in total (10m each takes four hours on two cores).
-## lab/fuzzed.tsv records the progress, so a stopped run continues. make test runs the seeds.
+## lab/fuzzed.tsv records the progress, so a stopped run continues. make test-slow runs the seeds.
 FUZZTIME ?= 10m
 fuzz:
 	cd lab && $(GO) run ./cmd/fuzz -for $(FUZZTIME) -keep 25 $(PKG)
