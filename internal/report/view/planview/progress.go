@@ -21,7 +21,7 @@ func Progress(r remediate.Record, verbose bool) (state string, lines []string) {
 		}
 		state = fmt.Sprintf("step %d carried out%s; waiting for a healthy cluster", r.Step, took)
 		for _, key := range slices.Sorted(maps.Keys(r.Outcome)) {
-			lines = append(lines, outcome(key, r.Outcome[key], verbose))
+			lines = append(lines, outcome(r, key, verbose))
 		}
 		lines = append(lines, r.SnapshotCheck())
 	case r.Event == remediate.Done:
@@ -39,7 +39,7 @@ func Results(r remediate.Record) (lines []string) {
 	for _, key := range slices.Sorted(maps.Keys(r.Outcome)) {
 		isPassedCheck := key == remediate.OutVerified && isVerified
 		if !isPassedCheck && !slices.Contains(routineOutcomes, key) {
-			lines = append(lines, outcome(key, r.Outcome[key], false))
+			lines = append(lines, outcome(r, key, false))
 		}
 	}
 	if !isVerified {
@@ -74,11 +74,14 @@ var outcomeSentences = map[string]string{
 }
 
 // outcome words one entry of an action's outcome. It is empty for bookkeeping that went as planned, unless verbose is set.
-func outcome(key, value string, verbose bool) string {
+func outcome(r remediate.Record, key string, verbose bool) string {
+	value := r.Outcome[key]
 	reason, failed := strings.CutPrefix(value, "no: ")
 	switch {
 	case value == "", key == remediate.OutFileSHA256, key == remediate.OutDatabaseSHA256: // SnapshotCheck has the hash that sha256sum prints
 		return ""
+	case key == remediate.OutFile && r.Target != nil && strings.HasPrefix(value, r.Target.Name+":") && r.Outcome[remediate.OutRemoval] == "":
+		return "no snapshot is kept: it could not be copied out, and the last step deletes " + value
 	case outcomeSentences[key] != "":
 		return fmt.Sprintf(outcomeSentences[key], value)
 	case key == remediate.OutVerified && value == remediate.Yes:

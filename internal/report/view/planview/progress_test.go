@@ -44,3 +44,15 @@ func TestRefusalsLeaveOutTheGuard(t *testing.T) {
 		}
 	}
 }
+
+func TestASnapshotThatTheLastStepDeletesIsNotCalledSaved(t *testing.T) {
+	for want, o := range map[string]remediate.Outcome{
+		"no snapshot is kept":         {remediate.OutFile: "m1:/data/a.db"},
+		"the snapshot is in the file": {remediate.OutFile: "m1:/data/a.db", remediate.OutRemoval: "rm /data/a.db"},
+	} {
+		o[remediate.OutVerified] = remediate.Yes
+		if got := Results(remediate.Record{Event: remediate.Acted, Target: &member, Outcome: o}); !strings.HasPrefix(got[0], want) {
+			t.Errorf("got %q, want %q first", got, want)
+		}
+	}
+}
