@@ -240,7 +240,9 @@ func TestUpgradeBlockers(t *testing.T) {
 		{"finishing an upgrade", "1.34", []swap{oldScheduler}, 1, "the upgrade to 1.34 is half-finished: kube-scheduler is 1.33 on cp-1"},
 		{"going past it", "1.35", []swap{oldScheduler}, 2, "1.34 critical: the upgrade to 1.34 is half-finished"},
 		{"an emulated version", "1.35", []swap{apiServer("emulated-version=1.33")}, 2, "half-finished: kube-apiserver on cp-1 has --emulated-version=1.33"},
-		{"beyond the tables", "1.39", []swap{{"", "containerd://1.", "containerd://2."}}, 3, "1.37 go, 1.38 unknown, 1.39 unknown"},
+		{"beyond the tables", "1.39", []swap{{"", "containerd://1.", "containerd://2."}}, 3, "1.37 go, 1.38 go, 1.39 unknown"},
+		{"containerd 1.x, with which 1.38 still starts", "1.38", nil, 1, "0 blockers|1.36 warning: containerd is 1."},
+		{"a gate that 1.38 removes", "1.38", []swap{kubelet("feature-gates=NodeSwap=true")}, 2, "1.37 go, 1.38 no-go|NodeSwap"},
 		{"a downgrade", "1.33", nil, 2, "1.33 is a downgrade"},
 	}, 3) {
 		t.Run(c.name, func(t *testing.T) {
