@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // unknownText finds all that is not known to be harmless in a text. Each line is judged alone, so that a log is masked
@@ -44,7 +46,7 @@ func (l *line) keepHarmless() {
 	if !slices.ContainsFunc(l.pieces, func(p piece) bool { return !p.isKept || isLongNumber(p.text) }) {
 		return
 	}
-	l.isAboutLogin = strings.Contains(l.text, "/") && l.mentionsLogin()
+	l.isAboutLogin = strings.Contains(l.text, "/") && aboutLogin().MatchString(l.text)
 	var at position
 	for i := range l.pieces {
 		p := &l.pieces[i]
@@ -113,24 +115,15 @@ func (l *line) mayBeUser(i int) bool {
 		return !l.isInGoValue(i)
 	case "/": // otherwise KIND/NAME
 		return l.isAboutLogin
+	case "|", ",", ";", `\`: // these separate two values, not a label and its value
+		return true
 	default:
 		return next.isJoined()
 	}
 }
 
-var loginWords = setOf("auth authenticate authentication credential credentials login logon password sqlplus log+in log+on sign+in")
-
-func (l *line) mentionsLogin() bool {
-	var before string
-	for _, p := range l.pieces {
-		_, word := cutLastWord(p.text)
-		if loginWords[word] || loginWords[before+"+"+word] {
-			return true
-		}
-		before = word
-	}
-	return false
-}
+// aboutLogin matches the words for a login, in any inflection. "Authorization" and "authority" are none.
+var aboutLogin = lazyregexp.New(`(?i)authenticat|auth\b|credential|passw|sqlplus|\b(log|sign)(g?ing|g?ed|s)?[ _-]?(in|on)s?\b`)
 
 // isInGoValue reports whether piece i is in a printed struct or map, and not in a quotation there. Such a value has
 // no space after its keys, as in {Name:web Namespace:shop}.

@@ -27,6 +27,10 @@ cannot log in with ops:«gr8pump» now
 invalid value 'app:«quixbar»:extra' for auth
 invalid value "app/«quixbar»" for auth
 cannot log in as ops/«gr8pump» now
+Authenticating as ops/«gr8pump» failed
+logging in as ops/«gr8pump» failed
+login with app|«quixbar» failed
+rejected user;«quixbar» now
 sqlplus failed for app/«quixbar»
 wombat/quokka: certificate signed by unknown authority
 pod "wombat/quokka" cannot read its credentials
