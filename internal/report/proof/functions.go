@@ -213,22 +213,20 @@ func failsNow(name function.Function, rep *report.Report) bool {
 // try reads the canaries. A stage that failed for the sake of another function leaves this one untried.
 func (x Proof) try(f function.Function, canaries []canary.Result) Test {
 	all := Test{State: Passes}
-	var started []string
+	own := x.Nodes
+	if len(own) == 0 && x.IsOfNodes && f == function.StartPods { // the scheduler has chosen the first node
+		own = []string{canaries[0].Node}
+	}
 	for i, result := range canaries {
-		isOfOtherNode := i >= max(len(x.Nodes), 1) && (len(x.Nodes) > 0 || (x.IsOfNodes && f == function.StartPods))
+		isOfOtherNode := len(own) > 0 && i >= len(own)
 		switch t := tryWith(f, result); {
 		case !isOfOtherNode && t.State == Fails:
 			return t
 		case !isOfOtherNode && t.State == Idle:
 			all = t
-		case !isOfOtherNode:
-			started = append(started, result.Node)
 		case t.State == Fails && f == function.StartPods && all.State == Passes:
-			if len(x.Nodes) > 0 {
-				started = x.Nodes
-			}
 			all = Test{State: Better, otherNode: result.Node, Text: fmt.Sprintf("new pods start on %s, but not on %s: %s",
-				checks.List(started, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
+				checks.List(own, maxNodes), result.Node, result.Step(canary.Ready).Detail)}
 		}
 	}
 	return all
