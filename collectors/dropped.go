@@ -18,6 +18,7 @@ func watchDropped(answers []Answered) ([]Answered, func() *Gap) {
 	var (
 		mu     sync.Mutex // a fact's value may keep the set
 		needed = map[string]bool{}
+		native = map[string]bool{} // those of them that are native histograms
 		from   string
 	)
 	answers = slices.Clone(answers)
@@ -31,6 +32,9 @@ func watchDropped(answers []Answered) ([]Answered, func() *Gap) {
 			for _, suffix := range [...]string{"", "_bucket", "_sum", "_count"} {
 				if n := strings.TrimSuffix(name, suffix); slices.Contains(a.Dropped, n) {
 					needed[n], from = true, a.From
+					if slices.Contains(a.NativeOnly, n) {
+						native[n] = true
+					}
 				}
 			}
 		})
@@ -38,6 +42,11 @@ func watchDropped(answers []Answered) ([]Answered, func() *Gap) {
 	return answers, func() *Gap {
 		if len(needed) == 0 {
 			return nil
+		}
+		if len(native) > 0 {
+			names := strings.Join(slices.Sorted(maps.Keys(native)), " and ")
+			return Gapf(NotAsked, "%s has only native histograms of %s, which ktriage does not read", from, names).
+				With("set always_scrape_classic_histograms: true for the job, or run without --prometheus")
 		}
 		names := strings.Join(slices.Sorted(maps.Keys(needed)), " or ")
 		return Gapf(NotAsked, "%s has no %s, which relabeling may have dropped", from, names).

@@ -29,3 +29,15 @@ func TestOnlyADroppedMetricThatIsReadIsAGap(t *testing.T) {
 		}
 	}
 }
+
+func TestTheGapOfANativeHistogramNamesTheScrapeOption(t *testing.T) {
+	set, err := metrics.Parse(strings.NewReader("new_total 1\n"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	answers, gap := watchDropped([]Answered{{Reply: Reply{Dropped: []string{"wait"}, NativeOnly: []string{"wait"}}, Metrics: set}})
+	answers[0].Metrics.Sum("wait_count")
+	if got := gap(); got == nil || !strings.Contains(got.Remedy, "always_scrape_classic_histograms") {
+		t.Errorf("got the gap %+v", got)
+	}
+}

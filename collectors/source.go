@@ -119,6 +119,8 @@ type Reply struct {
 	// Dropped are the wanted families, or single sample names such as a histogram's
 	// _bucket, that Prometheus lacks although the endpoint serves them or may do so.
 	Dropped []string
+	// NativeOnly are those of them that Prometheus stores only as native histograms.
+	NativeOnly []string
 
 	// Stored says that Prometheus answered a Scrape in the endpoint's place.
 	// NotStored is why it did not, in a run that uses Prometheus.

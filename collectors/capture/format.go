@@ -86,9 +86,10 @@ type header struct {
 	Families []string `json:"families,omitempty"`
 
 	// Set in runs that use Prometheus; see collectors.Reply.
-	Dropped   []string `json:"dropped,omitempty"`
-	Stored    bool     `json:"stored,omitempty"`
-	NotStored string   `json:"notStored,omitempty"`
+	Dropped    []string `json:"dropped,omitempty"`
+	NativeOnly []string `json:"nativeOnly,omitempty"`
+	Stored     bool     `json:"stored,omitempty"`
+	NotStored  string   `json:"notStored,omitempty"`
 }
 
 func (h header) key() string {

@@ -99,7 +99,7 @@ func (r *Recorder) Record(req collectors.Request, page int, reply *collectors.Re
 			h.Date = time.Time{}
 		}
 		h.Families = held(req, reply)
-		h.Dropped, h.Stored, h.NotStored = reply.Dropped, reply.Stored, reply.NotStored
+		h.Dropped, h.NativeOnly, h.Stored, h.NotStored = reply.Dropped, reply.NativeOnly, reply.Stored, reply.NotStored
 		if req.Verb == collectors.Get && strings.HasPrefix(req.URL, "kube:/api") {
 			body = allowlist.Metadata(stored.Reduce(req.URL, body))
 		}

@@ -108,6 +108,8 @@ func newClient(c Config) (*client, error) {
 type sample struct {
 	Metric map[string]string `json:"metric"`
 	Value  [2]any            `json:"value"` // seconds, and the value as text
+	// Histogram takes the place of Value for a native histogram.
+	Histogram json.RawMessage `json:"histogram"`
 }
 
 // value is the sample's number, as text.

@@ -49,6 +49,8 @@
 //   - One direct scrape of the same process lacks the metric too.
 //   - Another instance of the job has the metric.
 //
+// A family that is stored only as a native histogram counts as dropped.
+//
 // # Limits
 //
 //   - A job that drops process_start_time_seconds or the metric that identifies its component is not used.

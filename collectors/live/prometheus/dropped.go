@@ -18,7 +18,7 @@ func (s *Source) dropped(ctx context.Context, r collectors.Request, w *writer) [
 		missing := slices.DeleteFunc([]string{f.Name + "_bucket", f.Name + "_sum", f.Name + "_count"},
 			func(name string) bool { return w.have[name] })
 		switch {
-		case w.have[f.Name]:
+		case w.have[f.Name], w.isNativeOnly(f.Name):
 		case len(missing) == 3:
 			absent = append(absent, f.Name)
 		default: // a histogram is served whole
@@ -39,6 +39,26 @@ func (s *Source) dropped(ctx context.Context, r collectors.Request, w *writer) [
 		absent = slices.DeleteFunc(absent, func(name string) bool { return !set.Has(name) })
 	}
 	return append(parts, s.notInJob(ctx, w.target, absent)...)
+}
+
+// nativeOnly returns the wanted families that Prometheus stores only as native histograms.
+func (w *writer) nativeOnly(want []metrics.Select) (names []string) {
+	for _, f := range want {
+		if w.isNativeOnly(f.Name) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+func (w *writer) isNativeOnly(name string) bool {
+	hasClassic := w.have[name] || w.have[name+"_count"]
+	return !hasClassic && (slices.Contains(w.native, name) || slices.Contains(w.native, histogramOf(name)))
+}
+
+// histogramOf returns the name that a native histogram has, if only its count or sum is wanted.
+func histogramOf(name string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(name, "_count"), "_sum")
 }
 
 // complete reports whether as many series are stored as the target served. Unlike

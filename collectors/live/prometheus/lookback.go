@@ -159,7 +159,7 @@ func keyOf(t *target, x series) (lookback.Key, bool) {
 	labels := maps.Clone(x.Metric)
 	labels["__name__"] = "x"
 	w := writer{target: t}
-	w.write(sample{labels, [2]any{0, "1"}})
+	w.write(sample{Metric: labels, Value: [2]any{0, "1"}})
 	set, err := metrics.Parse(&w.text, []metrics.Select{{Name: "x", By: sig.Labels}})
 	if err != nil || len(set.Series("x")) == 0 {
 		return "", false

@@ -138,3 +138,19 @@ func TestHistoryAsksTheInstanceForADroppedCounter(t *testing.T) {
 		t.Errorf("got %+v, %v; want the member's own 44", h.Direct, gap)
 	}
 }
+
+func TestHistoryAsksTheInstanceForANativeHistogram(t *testing.T) {
+	const family = "etcd_disk_backend_commit_duration_seconds"
+	s, live := open(t, &shelf{now: time.Unix(1_700_000_000, 0), past: []past{part(startedPart, steps(1000))}, native: family}, Config{})
+	live.serves = "process_start_time_seconds 1000\n" + strings.ReplaceAll(`# TYPE F histogram
+F_bucket{le="1.024"} 5
+F_bucket{le="+Inf"} 8
+F_sum 9
+F_count 8
+`, "F", family)
+	r := collectors.Scrapes(member, nil, metrics.Select{Name: family})[0]
+	both(t, s, member, r.Want...)
+	if h, gap := s.History(t.Context(), r, collectors.Etcd, time.Hour); gap != nil || len(h.Direct) != 1 || h.Direct[0].Totals["backend-commit-1s"] != 3 {
+		t.Errorf("got %+v, %v; want the member's own 3", h.Direct, gap)
+	}
+}

@@ -173,6 +173,8 @@ func (s *Source) scrape(ctx context.Context, r collectors.Request, t *target) (*
 	if r.Sample != collectors.First { // a counter may appear within the window
 		reply.Dropped = s.dropped(ctx, r, &w)
 	}
+	reply.NativeOnly = w.nativeOnly(r.Want)
+	reply.Dropped = append(reply.Dropped, reply.NativeOnly...)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, family := range reply.Dropped {
@@ -199,7 +201,7 @@ func queries(want []metrics.Select, t *target) []string {
 	for key, names := range groups {
 		var all []string
 		for _, n := range names {
-			all = append(all, n, n+"_bucket", n+"_sum", n+"_count")
+			all = append(all, histogramOf(n), n, n+"_bucket", n+"_sum", n+"_count")
 		}
 		slices.Sort(all)
 		series := fmt.Sprintf(`{__name__=~"%s",%s}`, strings.Join(slices.Compact(all), "|"), t.matchers())
@@ -224,6 +226,7 @@ type writer struct {
 	target *target
 	text   bytes.Buffer
 	have   map[string]bool // sample names
+	native []string        // families that came as native histograms, which the text format lacks
 	typed  map[string]bool
 }
 
@@ -231,6 +234,10 @@ type writer struct {
 func (w *writer) write(x sample) {
 	name := x.Metric["__name__"]
 	if !plain().MatchString(name) {
+		return
+	}
+	if x.Histogram != nil {
+		w.native = append(w.native, name)
 		return
 	}
 	if w.have != nil {

@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +29,7 @@ type shelf struct {
 	more    []string  // further starts of processes, as JSON
 	queries []string
 	drops   string // a further family that the member serves
+	native  string // a family that is stored as a native histogram
 	past    []past // what a range query gives; it fails without
 	created int64  // of the namespace kube-system; 0 without kube-state-metrics
 	points  int64  // of the last range query
@@ -74,7 +77,12 @@ func (s *shelf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		vector(append([]string{`{"metric":{"__name__":"process_start_time_seconds",` + target + `},"value":[0,"1000"]}`}, s.more...)...)
 	case strings.Contains(q, "by (__name__, le, quantile)"):
 		n := at.Unix() - s.now.Unix() + 1000 // one a second
+		native := `{"metric":{"__name__":"other"},"value":[0,"1"]}`
+		if s.native != "" && regexp.MustCompile(`["|]`+s.native+`["|]`).MatchString(q) {
+			native = fmt.Sprintf(`{"metric":{"__name__":%q},"histogram":[0,{"count":"3","sum":"9","buckets":[[0,"2","4","3"]]}]}`, s.native)
+		}
 		vector(
+			native,
 			`{"metric":{"__name__":"process_start_time_seconds"},"value":[0,"1000"]}`,
 			`{"metric":{"__name__":"etcd_disk_wal_fsync_duration_seconds_sum"},"value":[0,"1"]}`,
 			fmt.Sprintf(`{"metric":{"__name__":"etcd_disk_wal_fsync_duration_seconds_count"},"value":[0,"%d"]}`, n),
@@ -154,6 +162,24 @@ func TestAWindowOfFiveMinutes(t *testing.T) {
 	}
 	if len(live.asked) > 0 {
 		t.Errorf("the member was asked itself: %v", live.asked)
+	}
+}
+
+func TestAFamilyWithOnlyANativeHistogramIsDropped(t *testing.T) {
+	const commit, fsync = "etcd_disk_backend_commit_duration_seconds", "etcd_disk_wal_fsync_duration_seconds"
+	for name, tt := range map[string]struct {
+		native, wanted string
+		want           []string
+	}{
+		"the histogram is wanted":    {commit, commit, []string{commit}},
+		"only its count is wanted":   {commit, commit + "_count", []string{commit + "_count"}},
+		"the classic one is scraped": {fsync, fsync, nil},
+	} {
+		s, _ := open(t, &shelf{now: time.Unix(1_700_000_000, 0), native: tt.native}, Config{})
+		_, reply := both(t, s, member, metrics.Select{Name: tt.wanted})
+		if !slices.Equal(reply.Dropped, tt.want) || !slices.Equal(reply.NativeOnly, tt.want) {
+			t.Errorf("%s: got %v dropped and %v native, want %v", name, reply.Dropped, reply.NativeOnly, tt.want)
+		}
 	}
 }
 
