@@ -41,6 +41,9 @@ func judgeObjects(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 			resource, _ := etcdkey.ResourceOf(key)
 			v.With(condition.Resource, resource).Saw(offline.Databases, "key", strconv.Quote(key), "", "")
 		}
+	case s.UnknownCompression > 0:
+		p.Unknown(t, collectors.Gapf(collectors.Malformed, "%s compressed with an unknown algorithm and not checked",
+			checks.Count(s.UnknownCompression, "object")).With("upgrade ktriage"))
 	case s.Objects == s.Encrypted:
 		p.Nothing(t, "no unencrypted object under a default Kubernetes prefix")
 	default:

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"hash/maphash"
 	"maps"
 	"slices"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/kube/etcdkey"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -210,9 +212,12 @@ func (s *scan) addCurrent(key, value []byte, version int64) {
 		return
 	}
 	s.Objects++
-	if bytes.HasPrefix(value, []byte("k8s:enc:")) {
+	switch plain, err := etcdvalue.Unframe(value); {
+	case errors.Is(err, etcdvalue.ErrEncrypted):
 		s.Encrypted++
-	} else if !wellFormed(value) {
+	case errors.Is(err, etcdvalue.ErrUnknownAlgorithm):
+		s.UnknownCompression++
+	case err != nil || !wellFormed(plain):
 		if s.Undecodable++; s.Undecodable <= maxListed {
 			s.UndecodableKeys = append(s.UndecodableKeys, string(key))
 		}

@@ -26,6 +26,8 @@ type Summary struct {
 	Encrypted       int64    `json:"encrypted"`
 	Undecodable     int64    `json:"undecodable"`
 	UndecodableKeys []string `json:"undecodableKeys,omitempty"` // the newest few
+	// UnknownCompression counts the objects in an intact frame whose algorithm ktriage does not know.
+	UnknownCompression int64 `json:"unknownCompression,omitempty"`
 }
 
 // A Share is the space that some keys or revisions take.
