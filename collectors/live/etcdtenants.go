@@ -1,18 +1,16 @@
 package live
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"net/url"
 	"path"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
-	apiruntime "k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 )
 
 // tenantsCall lists the clusters in an etcd. It returns a UID and a CA certificate of each, which are no secrets.
@@ -47,21 +45,11 @@ func tenantAt(ctx context.Context, kv pb.KVClient, prefix string) (*etcd.Tenant,
 		return nil, err
 	}
 	var namespace corev1.Namespace
-	decodeStored(stored.Value, &namespace)
+	_ = etcdvalue.Decode(stored.Value, &namespace) // an encrypted object stays empty
 	stored, err = firstKey(ctx, kv, &pb.RangeRequest{Key: []byte(path.Join(prefix, "configmaps/kube-system/kube-root-ca.crt"))})
 	var bundle corev1.ConfigMap
-	decodeStored(stored.GetValue(), &bundle)
+	_ = etcdvalue.Decode(stored.GetValue(), &bundle)
 	return &etcd.Tenant{UID: string(namespace.UID), CA: derOf([]byte(bundle.Data["ca.crt"]))}, err
-}
-
-// decodeStored reads an object as the API server stores it. An encrypted one stays empty.
-func decodeStored(value []byte, object interface{ Unmarshal([]byte) error }) {
-	var envelope apiruntime.Unknown
-	if encoded, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00")); !isProtobuf {
-		_ = json.Unmarshal(value, object)
-	} else if envelope.Unmarshal(encoded) == nil {
-		_ = object.Unmarshal(envelope.Raw)
-	}
 }
 
 func derOf(bundle []byte) (der []byte) {

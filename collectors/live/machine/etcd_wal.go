@@ -6,7 +6,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	corev1 "k8s.io/api/core/v1"
-	kuberuntime "k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 )
 
 // walStart is how much of a WAL is searched. An API server creates kube-system among its first writes, and kubeadm's
@@ -16,7 +17,7 @@ const walStart = 8 << 20
 // firstWrites is what the start of a member's first WAL file shows. Unlike the database, the WAL can be read while etcd runs.
 type firstWrites struct {
 	hasNamespace bool      // kube-system
-	created      time.Time // of that Namespace; zero if it is encrypted or stored as JSON
+	created      time.Time // of that Namespace; zero if it is encrypted
 	// hasKubeadmObjects is read from keys, which are never encrypted. Nothing creates those objects again after a loss.
 	hasKubeadmObjects bool
 }
@@ -35,10 +36,8 @@ func readFirstWrites(wal string) (firstWrites, error) {
 
 // creationOfNamespace returns zero for a stored value that cannot be decoded.
 func creationOfNamespace(value []byte) time.Time {
-	encoded, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
-	var envelope kuberuntime.Unknown
 	var namespace corev1.Namespace
-	if !isProtobuf || envelope.Unmarshal(encoded) != nil || namespace.Unmarshal(envelope.Raw) != nil {
+	if etcdvalue.Decode(value, &namespace) != nil {
 		return time.Time{}
 	}
 	return namespace.CreationTimestamp.UTC()

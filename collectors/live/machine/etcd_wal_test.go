@@ -10,6 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
+
+	"github.com/ktriage/ktriage/internal/dev/frametest"
 )
 
 // creation returns the transaction with which an API server creates kube-system.
@@ -38,11 +40,13 @@ func creationOf(t *testing.T, key, value []byte) string {
 func TestTheDataDatesACopiedDirectory(t *testing.T) {
 	directory := time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
 	setUp := directory.Add(-time.Hour)
+	compressed := frametest.Compressed(`{"metadata":{"creationTimestamp":"2030-01-01T23:00:00Z"}}`)
 	for name, test := range map[string]struct {
 		wal  string
 		want time.Time
 	}{
 		"a copy":                            {creation(t, setUp), setUp},
+		"a compressed copy":                 {creationOf(t, []byte("/registry/namespaces/kube-system"), []byte(compressed)), setUp},
 		"an empty database":                 {"", directory},
 		"kube-system was created again":     {creation(t, directory.Add(time.Minute)), directory},
 		"the WAL ends within the Namespace": {creation(t, setUp)[:100], directory},

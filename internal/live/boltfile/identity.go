@@ -15,6 +15,7 @@ import (
 	"github.com/shirou/gopsutil/v3/disk"
 
 	"github.com/ktriage/ktriage/collectors/keyspace"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 	"github.com/ktriage/ktriage/internal/model/etcdfile"
 )
 
@@ -156,12 +157,17 @@ func Tenants(ctx context.Context, path string) (map[string]etcdfile.Identity, er
 
 // identify matches keys by suffix, since --etcd-prefix may be anything.
 func identify(id *etcdfile.Identity, key, value []byte, revision int64) {
-	envelope, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
+	isUID, isCA := bytes.HasSuffix(key, []byte(uidKey)), bytes.HasSuffix(key, []byte(caKey))
+	if !isUID && !isCA {
+		return
+	}
+	plain, _ := etcdvalue.Unframe(value) // an unreadable value identifies nothing
+	envelope, isProtobuf := bytes.CutPrefix(plain, []byte("k8s\x00"))
 	switch {
 	case !isProtobuf:
-	case bytes.HasSuffix(key, []byte(uidKey)) && string(field(envelope, 1, 2)) == "Namespace":
+	case isUID && string(field(envelope, 1, 2)) == "Namespace":
 		id.UID, id.UIDRevision = string(field(envelope, 2, 1, 5)), revision // raw.metadata.uid
-	case bytes.HasSuffix(key, []byte(caKey)):
+	case isCA:
 		id.CA = bytes.Clone(field(envelope, 2, 2, 2)) // the value of the only entry of raw.data
 	}
 }
