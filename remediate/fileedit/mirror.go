@@ -1,19 +1,17 @@
 package fileedit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"path"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
-	apiruntime "k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/restore"
 	"github.com/ktriage/ktriage/internal/edit/content"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 )
 
 // findMirror looks up what a static pod last ran with. The runtime cannot tell, because the kubelet soon removes the
@@ -31,8 +29,8 @@ func (n *Node) findMirror(ctx context.Context, pod *content.Pod) *restore.Mirror
 	}
 	sandboxes, _ := n.sandboxes(ctx) // the node's files have its name too
 	key := path.Join("pods", cmp.Or(pod.Namespace, "default"), pod.Name+"-"+n.nodeName(sandboxes))
-	stored, err := decodePod(n.lastValue(n.storeOf(apiServer), ctx, key))
-	if err != nil {
+	stored := new(corev1.Pod)
+	if etcdvalue.Decode(n.lastValue(n.storeOf(apiServer), ctx, key), stored) != nil {
 		return nil
 	}
 	return restore.MirrorOf(stored)
@@ -63,18 +61,4 @@ func (s store) lastValue(ctx context.Context, key string) (value []byte) {
 		return history.Err()
 	})
 	return value
-}
-
-// decodePod reads a pod as the API server stores it. It fails for an encrypted one.
-func decodePod(value []byte) (*corev1.Pod, error) {
-	pod := new(corev1.Pod)
-	encoded, isProtobuf := bytes.CutPrefix(value, []byte("k8s\x00"))
-	if !isProtobuf {
-		return pod, json.Unmarshal(value, pod)
-	}
-	var envelope apiruntime.Unknown
-	if err := envelope.Unmarshal(encoded); err != nil {
-		return nil, err
-	}
-	return pod, pod.Unmarshal(envelope.Raw)
 }

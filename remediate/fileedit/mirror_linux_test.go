@@ -10,6 +10,7 @@ import (
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/dev/frametest"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -48,6 +49,35 @@ func TestADeletedManifestComesBackAsItLastRan(t *testing.T) {
 	if got := r.text(scheduler); !strings.Contains(got, "--kube-api-qps=200") || strings.Contains(got, "cp-1") {
 		t.Errorf("got this manifest, want the tuned flag and no node name:\n%s", got)
 	}
+}
+
+func TestADeletedManifestComesBackWithStorageCompression(t *testing.T) {
+	const flag, tuned = "--storage-compression-config=/etc/kubernetes/compression.yaml", "--max-requests-inflight=800"
+	for name, hasMirror := range map[string]bool{"from a compressed mirror pod": true, "from the copy alone": false} {
+		t.Run(name, func(t *testing.T) {
+			r := newServiceRig(t)
+			if hasMirror {
+				r.ranWith(r.Manifest("kube-apiserver", flag, tuned))
+			}
+			for key, value := range r.stored {
+				r.stored[key] = frametest.Compressed(value)
+			}
+			r.must(os.Remove(r.Root + apiServerManifest))
+			r.must(r.revert(replacing(edit.Manifest, "kube-apiserver", host.ManifestFile, apiServerManifest, r.Manifest("kube-apiserver", flag))))
+			if got := r.text(apiServerManifest); !strings.Contains(got, flag) || strings.Contains(got, tuned) != hasMirror {
+				t.Errorf("got this manifest:\n%s", got)
+			}
+		})
+	}
+}
+
+func TestStorageCompressionCanBeRemovedButNotAdded(t *testing.T) {
+	const set = "manifest kube-apiserver --set-flag storage-compression-config=/etc/kubernetes/pki/a.yaml"
+	r := newServiceRig(t, "/etc/kubernetes/pki/a.yaml", "kind: StorageCompressionConfiguration\n")
+	r.previews(set, "before 1.38 cannot read")
+	r.must(r.Write(apiServerManifest, r.Manifest("kube-apiserver", "--storage-compression-config=/etc/kubernetes/typo.yaml")))
+	r.previews(set, "")
+	r.previews("manifest kube-apiserver --remove-flag storage-compression-config", "")
 }
 
 func TestADeletedManifestDoesNotComeBackUnprotected(t *testing.T) {

@@ -28,15 +28,15 @@ func RisksAgainstDefaults(program condition.Program, minor int, settings fileset
 		if r.Harm == setup.Harmless || isSetByKubeadm {
 			continue
 		}
-		switch r.Guard {
-		case setup.Drained:
-			// The kubelet has probably run with the other lines, and all pods are evicted if it stays down.
+		switch {
+		case r.Guard == setup.Drained || r.IsOfFirstUse:
+			// The program has probably run with the other lines, and all pods are evicted if a kubelet stays down.
 			if !correctsLineOf(change.Setting, present, next) {
 				r.Guard = setup.Warn
 				r.Effect += ", unless it was in effect before"
 			}
 			risks = append(risks, r)
-		case setup.Refuse, setup.UnusedPath, setup.NodesReady, setup.SameStaticPods, setup.TrustsAPIServer:
+		case slices.Contains([]setup.Guard{setup.Refuse, setup.UnusedPath, setup.NodesReady, setup.SameStaticPods, setup.TrustsAPIServer}, r.Guard):
 			risks = append(risks, r)
 		}
 	}

@@ -17,6 +17,8 @@ type Hazard struct {
 	Capacity Capacity
 	// RestartsStaticPods says that the node's etcd member and API server restart too.
 	RestartsStaticPods bool
+	// IsOfFirstUse says that only adding the setting does harm, so a lost file that had it may be put back.
+	IsOfFirstUse bool
 
 	when changeTest // nil for every change
 }
@@ -103,6 +105,11 @@ func hazard(harm Harm, guard Guard, effect string) Hazard {
 func (h Hazard) only(when changeTest) Hazard {
 	h.when = when
 	return h
+}
+
+func (h Hazard) onFirstUse() Hazard {
+	h.IsOfFirstUse = true
+	return h.only(isAdded)
 }
 
 func (h Hazard) bounding(capacity Capacity) Hazard {

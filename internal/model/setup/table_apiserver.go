@@ -40,8 +40,8 @@ var apiServerRows = []Row{
 	{names: "encryption-provider-config-automatic-reload storage-backend storage-initialization-timeout", serves: read},
 	{names: "watch-cache watch-cache-sizes watch-cache-max-events default-watch-cache-size", serves: read},
 	{
-		names: "storage-compression-config", serves: read,
-		Hazard: hazard(LosesData, Refuse, "objects are stored compressed, which API servers before 1.38 cannot read"),
+		names: "storage-compression-config", serves: read, // compressed objects are read without it too
+		Hazard: hazard(LosesData, Refuse, "objects are stored compressed, which API servers before 1.38 cannot read").onFirstUse(),
 	},
 	// Every media type can be read, whichever is written.
 	{names: "storage-media-type delete-collection-workers lease-reuse-duration-seconds", serves: write},
