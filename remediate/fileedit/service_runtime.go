@@ -102,6 +102,8 @@ var (
 		"root":  "io.containerd.grpc.v1.cri/containers",
 		"state": "io.containerd.runtime.v2.task/k8s.io",
 	}
+	// crioDirectories are the keys of CRI-O's counterparts of root and state.
+	crioDirectories = []string{"crio.root", "crio.runroot"}
 	// cgroupKeys select the cgroup driver.
 	cgroupKeys = []string{"SystemdCgroup", "cgroup_manager"}
 	// addressKeys are those of a CNI configuration on which the addresses of running pods depend.
@@ -149,8 +151,16 @@ func (s *serviceEdit) checkRuntime(v view, d txn.Direction) error {
 	return nil
 }
 
-// holdsContainers reports whether containerd's root or state directory is in use, even if containerd is down.
+// crioRecords matches a directory for each container below crioDirectories. It begins with the storage driver's name.
+// Source: store.go in github.com/containers/storage.
+const crioRecords = "*-containers/*/userdata"
+
+// holdsContainers reports whether a runtime's root or state directory is in use, even if the runtime is down.
 func (n *Node) holdsContainers(key string, value any) bool {
+	if slices.Contains(crioDirectories, key) {
+		records, _ := fs.Glob(os.DirFS(n.resolve(restore.StorageValue(key, value))), crioRecords) // the pattern is valid
+		return len(records) > 0
+	}
 	dir := path.Join(restore.StorageValue(key, value), containerRecords[key])
 	records, err := os.ReadDir(n.resolve(dir)) // it does not exist if containerd never ran there
 	isUnreadable := err != nil && !errors.Is(err, fs.ErrNotExist)
@@ -178,12 +188,12 @@ func (s *serviceEdit) runtimeWarnings(d txn.Direction) (warnings []string) {
 	return warnings
 }
 
-// checkUnloadedStorage refuses a restart that would also load a new root or state directory, set since containerd
+// checkUnloadedStorage refuses a restart that would also load a new root or state directory, set since the runtime
 // started.
 func (s *serviceEdit) checkUnloadedStorage(setup host.ProgramSetup) error {
 	processes := s.node.found.Of(host.Runtime)
-	isContainerd := func(p host.Process) bool { return p.UnitName() == containerdUnit && !p.Started.IsZero() }
-	i := slices.IndexFunc(processes, isContainerd)
+	isOfUnit := func(p host.Process) bool { return p.UnitName() == s.unit && !p.Started.IsZero() }
+	i := slices.IndexFunc(processes, isOfUnit)
 	if i < 0 || !s.restartsRuntime() {
 		return nil
 	}
@@ -195,7 +205,8 @@ func (s *serviceEdit) checkUnloadedStorage(setup host.ProgramSetup) error {
 	edited := s.changedKeys(txn.Forward, content.TOMLKeys, s.configs...)
 	for _, a := range setup.Config {
 		isUnloaded := setup.Modified[a.File].After(processes[i].Started.Add(startTimeError))
-		isOtherStorageKey := containerRecords[a.Name] != "" && edited[a.Name] == nil
+		isDirectory := containerRecords[a.Name] != "" || slices.Contains(crioDirectories, a.Name)
+		isOtherStorageKey := isDirectory && edited[a.Name] == nil
 		if isOtherStorageKey && isUnloaded && !s.node.holdsContainers(a.Name, a.Value) {
 			refusal := fmt.Errorf("a restart would also load %s=%s from %s, "+
 				"and that directory has none of the node's containers", a.Name, a.Value, a.File)
