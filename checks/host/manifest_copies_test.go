@@ -83,10 +83,12 @@ func TestALostManifestThatWasEditedHasNoCommandThatDropsTheEdit(t *testing.T) {
 		copies []host.ManifestCopy
 		want   string // in the title or the command of the first remedy
 	}{
-		"an edit":                     {host.Scheduler, host.NewPodTrace, nil, "--config {kubeadm-file}"},
-		"an upgrade":                  {host.Scheduler, host.UpgradeTrace, nil, "--config /dev/stdin"},
-		"a copy from before the edit": {host.Etcd, host.NewPodTrace, etcd(edited.Add(-time.Second)), "correct the copy"},
-		"the file was moved":          {host.Etcd, host.NewPodTrace, etcd(edited.Add(time.Second)), "/root/etcd.yaml"},
+		"an edit":                       {host.Scheduler, host.NewPodTrace, nil, "--config {kubeadm-file}"},
+		"an unknown history":            {host.Scheduler, host.UnknownTrace, nil, "--config {kubeadm-file}"},
+		"a copy and an unknown history": {host.Etcd, host.UnknownTrace, etcd(edited.Add(-time.Second)), "correct the copy"},
+		"an upgrade":                    {host.Scheduler, host.UpgradeTrace, nil, "--config /dev/stdin"},
+		"a copy from before the edit":   {host.Etcd, host.NewPodTrace, etcd(edited.Add(-time.Second)), "correct the copy"},
+		"the file was moved":            {host.Etcd, host.NewPodTrace, etcd(edited.Add(time.Second)), "/root/etcd.yaml"},
 	} {
 		node, _ := json.Marshal(host.Node{
 			Name: "cp-1", Manifests: []host.Manifest{server}, Copies: tt.copies, CopiesSearched: true,

@@ -14,6 +14,8 @@ const (
 	RewriteTrace TraceKind = "rewrite" // the file was created anew, as editors and sed -i do
 	NewPodTrace  TraceKind = "new-pod" // a static pod got another UID, which is a hash of its manifest
 	UpgradeTrace TraceKind = "upgrade" // kubeadm upgrade wrote the file
+	// UnknownTrace stands for the edits of a manifest until its loss, on a runtime whose log does not show them.
+	UnknownTrace TraceKind = "unknown"
 )
 
 // A Trace suggests that a file was changed before it was damaged or deleted. A copy from before the trace may lack that change.
@@ -34,6 +36,8 @@ func (t Trace) String() string {
 		event = "its pod was started with another manifest"
 	case UpgradeTrace:
 		event = "kubeadm upgrade replaced it"
+	case UnknownTrace:
+		event = "this container runtime's log does not show whether it was edited before its loss"
 	}
 	return event + " at " + t.At.UTC().Format(time.DateTime) + " UTC"
 }

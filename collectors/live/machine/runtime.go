@@ -112,9 +112,12 @@ func (s *Source) socket() (path string, missing bool) {
 var kubeletFiles = []string{"/var/lib/kubelet/instance-config.yaml", "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/kubeadm-flags.env"}
 
 // endpoint is the socket that the kubelet is told to use; empty if nobody says.
-func (s *Source) endpoint() string {
+func (s *Source) endpoint() string { return s.endpointOf(s.node()) }
+
+// endpointOf is endpoint for a node that is still being read.
+func (s *Source) endpointOf(n host.Node) string {
 	files := kubeletFiles
-	for _, p := range s.node().Of(host.Kubelet) {
+	for _, p := range n.Of(host.Kubelet) {
 		if v, ok := p.Flag("container-runtime-endpoint"); ok {
 			return strings.TrimPrefix(v, "unix://")
 		}

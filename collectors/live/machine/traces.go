@@ -65,11 +65,20 @@ func (s traceSearch) ofManifests(lost []host.Role) (all []host.LostManifest) {
 	for _, r := range lost {
 		file := manifestPath(s.found, r)
 		traces := append(s.rewrite(file), s.newPods(r)...)
+		if s.hasOtherRuntime() { // a copy from the moment of the loss is the file itself
+			traces = append(traces, host.Trace{Kind: host.UnknownTrace, At: s.lastWrite(file).Add(-writeTime)})
+		}
 		if traces = sortedBefore(traces, s.lastWrite(file)); len(traces) > 0 {
 			all = append(all, host.LostManifest{Role: r, Traces: traces})
 		}
 	}
 	return all
+}
+
+// hasOtherRuntime reports whether the kubelet uses a runtime whose starts of pods are not in runtimeLog.
+func (s traceSearch) hasOtherRuntime() bool {
+	unit := host.RuntimeUnits[strings.TrimPrefix(s.endpointOf(s.found), "/var")]
+	return unit != "" && unit != "containerd"
 }
 
 // manifestPath returns where a component's manifest is, or where kubeadm puts it.

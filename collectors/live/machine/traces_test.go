@@ -85,6 +85,22 @@ func TestOnlyAnotherUIDIsATraceOfAManifest(t *testing.T) {
 	}
 }
 
+func TestAManifestMayHaveBeenEditedUnlessTheRuntimeIsContainerd(t *testing.T) {
+	const folder = "/etc/kubernetes/manifests"
+	for socket, want := range map[string]bool{"/run/containerd/containerd.sock": false, "/var/run/crio/crio.sock": true, "/run/cri-dockerd.sock": true} {
+		root := t.TempDir()
+		writeDated(t, root, datedFile{kubeletFiles[0], "containerRuntimeEndpoint: unix://" + socket + "\n", 0}, datedFile{folder + "/.keep", "", 0})
+		s, n := newSource(Config{Root: root}, nil), host.Node{Name: "cp-1", Folder: folder}
+		n.LostManifests = s.searchTraces(n).ofManifests([]host.Role{host.Etcd})
+		if got := n.ManifestTraces(host.Etcd).Since(minutesAgo(60)); (got != nil) != want {
+			t.Errorf("%s: got the trace %v for an old copy", socket, got)
+		}
+		if got := n.ManifestTraces(host.Etcd).Since(s.lastWrite(folder)); got != nil {
+			t.Errorf("%s: got the trace %v for the file that was moved away", socket, got)
+		}
+	}
+}
+
 func TestAFileThatWasCreatedBeforeItsDamageIsATrace(t *testing.T) {
 	const file = "/etc/cni/net.d/10-a.conflist"
 	root := t.TempDir()
