@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 )
 
 // A fingerprint is what the API server returned of objects that its etcd must hold.
@@ -102,14 +103,15 @@ func (f fingerprint) compare(ctx context.Context, kv pb.KVClient, prefix string)
 	if err != nil || ns == nil {
 		return "", err
 	}
-	encrypted := bytes.HasPrefix(ns.Value, []byte("k8s:enc:"))
-	if encrypted && ns.ModRevision != f.rev || !encrypted && !bytes.Contains(ns.Value, []byte(f.uid)) {
+	plain, err := etcdvalue.Unframe(ns.Value)
+	isUnreadable := err != nil // as when it is encrypted
+	if (isUnreadable && ns.ModRevision != f.rev) || (!isUnreadable && !bytes.Contains(plain, []byte(f.uid))) {
 		return etcd.OtherStore, nil
 	}
 	switch agree, diverged := f.compareLeases(ctx, kv, prefix); {
 	case diverged:
 		return etcd.DivergedStore, nil
-	case encrypted && agree < 2: // new clusters create kube-system at much the same revision
+	case isUnreadable && agree < 2: // new clusters create kube-system at much the same revision
 		return "", nil
 	}
 	return etcd.SameStore, nil

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/dev/frametest"
 )
 
 func TestEtcdIsIdentifiedByItsData(t *testing.T) {
@@ -64,6 +66,16 @@ func TestEtcdIsIdentifiedByItsData(t *testing.T) {
 	ns = put("/registry/namespaces/kube-system", "k8s:enc:aescbc:v1:key:")
 	expect("its own, encrypted", etcd.SameStore, query, "uid-a", ns, last-1, last)
 	expect("another, encrypted", etcd.OtherStore, query, "uid-a", ns-1, last-1, last)
+}
+
+func TestEtcdIsIdentifiedByACompressedNamespace(t *testing.T) {
+	value := frametest.Compressed(strings.Repeat("k8s uid-a ", 50))
+	kv := storedValues{values: map[string]string{"/registry/namespaces/kube-system": value}}
+	for uid, want := range map[string]etcd.Match{"uid-a": etcd.SameStore, "uid-b": etcd.OtherStore} {
+		if got, err := (fingerprint{uid: uid, rev: 7}).compare(t.Context(), kv, "/registry"); got != want || strings.Contains(value, uid) {
+			t.Errorf("%s: got %q, %v, want %q", uid, got, err, want)
+		}
+	}
 }
 
 func TestLocalEtcdIsTiedToTheKubeconfigByItsCA(t *testing.T) {

@@ -29,6 +29,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/filesettings"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/kube/etcdvalue"
 	"github.com/ktriage/ktriage/internal/live/cri"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -124,6 +125,13 @@ type witness struct {
 	contains []byte
 }
 
+// mayBeIn reports whether a value has the witness's content, or cannot be searched. The content is a UID, or else a
+// whole value as it is stored.
+func (w witness) mayBeIn(value []byte) bool {
+	plain, err := etcdvalue.Unframe(value)
+	return bytes.Contains(value, w.contains) || bytes.Contains(plain, w.contains) || etcdvalue.IsOpaque(err)
+}
+
 // holds returns errOtherData if the store lacks a witness.
 func (s store) holds(ctx context.Context, witnesses []witness) error {
 	return s.read(ctx, func(ctx context.Context, kv *clientv3.Client) error {
@@ -143,8 +151,7 @@ func (s store) holds(ctx context.Context, witnesses []witness) error {
 				return fmt.Errorf("%w (it lacks %s)", errOtherData, key)
 			}
 			stored := reply.Kvs[0]
-			hasContent := bytes.Contains(stored.Value, w.contains) || bytes.HasPrefix(stored.Value, []byte("k8s:enc:"))
-			if !hasContent || (w.revision > 0 && stored.ModRevision != w.revision) {
+			if !w.mayBeIn(stored.Value) || (w.revision > 0 && stored.ModRevision != w.revision) {
 				return fmt.Errorf("%w (%s differs)", errOtherData, key)
 			}
 		}
