@@ -24,6 +24,12 @@ func DetectRuntime(exists func(path string) bool) Runtime {
 	return HostBinary
 }
 
+// demandToolScript is for CRI-O, which has no command that runs an image and is often installed without podman.
+const demandToolScript = `command -v podman >/dev/null || command -v etcdutl >/dev/null ||
+  fail "this node has neither podman nor etcdutl
+hint: install podman, or etcdutl in the version of "@IMAGE@", and paste the block again"
+`
+
 // runFunction defines the shell function run, which sees the directory $work at the same path.
 // It names the image by ID, because ctr does not resolve references as the kubelet does.
 func (r Runtime) runFunction() string {
@@ -36,7 +42,10 @@ func (r Runtime) runFunction() string {
     "$image" "ktriage-restore-$RANDOM" "$@" </dev/null
 }`
 	case CRIO:
-		return image + "run() { podman" + dockerFlags
+		return "if command -v podman >/dev/null; then\n  " + image + "  run() { podman" + dockerFlags + `
+else
+  run() { "$@"; }
+fi`
 	case Docker:
 		return image + "run() { docker" + dockerFlags
 	}

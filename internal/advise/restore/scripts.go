@@ -65,7 +65,7 @@ printf '%s\n' @RECORD_LINES@ "discard=$discard" >@RECORD@
 `
 
 	prepareScript = nodeCheckScript + `if at '[35]' || { at 2 && [ -d "$staged" -o -e "$old" ]; }; then echo 'step 1 done'; exit; fi
-` + toolScript + compareScript + `if [ ! -d "$staged"/member ]; then
+@DEMAND_TOOL@` + toolScript + compareScript + `if [ ! -d "$staged"/member ]; then
 @FETCH@  rm -f "$work/copy.db"
   cp @SNAPSHOT@ "$work/copy.db"
   echo "@SHA256@  $work/copy.db" | sha256sum -c
@@ -97,13 +97,13 @@ retry "etcd and kube-apiserver to stop" stopped
 
 	stopScript = `! at '[35]' || { echo 'step 2 done'; exit; }
 at '[12]' || fail "step 1 of this printout is not done here"
-` + manifestScript + findDataScript + `[ -d "$staged" -o -e "$old" ] || fail "step 1 has not restored into $data: paste it again"
+@DEMAND_TOOL@` + manifestScript + findDataScript + `[ -d "$staged" -o -e "$old" ] || fail "step 1 has not restored into $data: paste it again"
 ` + swapBegunScript + `! at 2 || [ ! -e @MANIFEST@ ] || sed -i /^discard=/d @RECORD@ # etcd has run again since that consent
 mark 1
 ` + holdScript + toolScript + compareScript + `mark 2`
 
 	leaveOutScript = nodeCheckScript + `! at 5 || { echo 'step 2 done'; exit; }
-@SAME_CA@mkdir -p @HELD@
+@SAME_CA@@DEMAND_TOOL@mkdir -p @HELD@
 ` + holdScript + `[ ! -e @HELD@/etcd.yaml ] || mv -fb @HELD@/etcd.yaml @STOPPED@
 ` + toolScript + compareScript + recordScript + `mark L`
 

@@ -130,6 +130,28 @@ func (n *node) wantRestored() {
 	}
 }
 
+func TestCRIONeedsPodmanOrEtcdutl(t *testing.T) {
+	const onlyStandIns = `command() { declare -F "$2"; }; `
+	n := newNode(t)
+	n.e.Runtime = CRIO
+	r := n.print()
+	before := n.bash(true, "find . | sort")
+	for _, script := range []string{prepareScript, leaveOutScript} {
+		got := n.bash(false, onlyStandIns+"unset -f etcdutl\n"+r.script(script, n.e.Node.Peer))
+		if !strings.Contains(got, "neither podman nor etcdutl") || n.bash(true, "find . | sort") != before {
+			t.Errorf("without a tool: got %q, or a change", got)
+		}
+	}
+	prepare := r.script(prepareScript, n.e.Node.Peer)
+	if got := n.bash(false, onlyStandIns+`podman() { echo "podman $1"; false; }`+"\n"+prepare); !strings.Contains(got, "podman run") {
+		t.Errorf("with podman: got %q", got)
+	}
+	for _, number := range []int{1, 2, 3, 5} {
+		n.bash(true, onlyStandIns+r.script(steps[number-1].script, n.e.Node.Peer))
+	}
+	n.wantRestored()
+}
+
 func TestScriptsKeepDataInAnyOrder(t *testing.T) {
 	n := newNode(t)
 	r := n.print()

@@ -69,6 +69,7 @@ func (r *Runbook) script(script string, m staticetcd.Peer) string {
 	}
 	text := strings.NewReplacer(
 		"@RUN@", r.Runtime.runFunction(),
+		"@DEMAND_TOOL@", when(r.Runtime == CRIO, demandToolScript),
 		"@CONTAINERS@", containers,
 		"@FETCH@", when(!r.Node.HasURL(m.URLs), fetchScript),
 		"@SKIP_HASH@", when(!r.Snapshot.Checksum, "--skip-hash-check "),
