@@ -51,6 +51,11 @@ func flapping(p *checks.Pass) {
 	}
 	some := false
 	for _, l := range h.Leases {
+		if l.Holder != "" && l.Coordinated() {
+			some = some || l.Core()
+			judgeCoordinated(p, h, l)
+			continue
+		}
 		if l.Holder == "" || l.Acquired.IsZero() {
 			continue
 		}
@@ -95,6 +100,26 @@ func flapping(p *checks.Pass) {
 	if !some {
 		p.Nothing(leases.All, "no control-plane lease is held")
 	}
+}
+
+// judgeCoordinated has only the two samples, which show one change at most.
+func judgeCoordinated(p *checks.Pass, h leases.Held, l leases.Lease) {
+	switch {
+	case hasNewHolder(h, l):
+		p.Info(l.Target(), "went to %s during the run; coordinated leader election records no earlier changes", l.Host()).
+			About(subjectOf(l))
+	case l.Core():
+		p.Nothing(l.Target(), "%s holds it, and coordinated leader election does not record its changes", l.Host())
+	}
+}
+
+// hasNewHolder reports whether a lease had another holder in the first sample.
+func hasNewHolder(h leases.Held, l leases.Lease) bool {
+	if h.Before == nil {
+		return false
+	}
+	b, ok := h.Before.Find(l.Namespace, l.Name)
+	return ok && l.Holder != "" && b.Holder != l.Holder
 }
 
 // rate is how often the lease changed hands an hour since it was made. A lease

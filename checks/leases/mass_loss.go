@@ -68,7 +68,16 @@ func massLoss(p *checks.Pass) {
 		return
 	}
 	var taken []leases.Lease
+	coordinated := 0
 	for _, l := range h.Leases {
+		if l.Coordinated() {
+			coordinated++
+			if hasNewHolder(h, l) && h.At.Sub(h.Before.At) <= together {
+				l.Acquired = h.At
+				taken = append(taken, l)
+			}
+			continue
+		}
 		// One that nobody held before was not lost, nor one that was just made.
 		if l.Holder != "" && l.Transitions > 0 && !l.Acquired.IsZero() && l.Acquired.Sub(l.Created) > together {
 			taken = append(taken, l)
@@ -83,12 +92,22 @@ func massLoss(p *checks.Pass) {
 			why = "both holders exited with code 1 while their nodes and API servers kept running"
 		}
 	}
+	if len(lost) == 0 && coordinated > 0 {
+		p.Nothing(leases.All, "coordinated leader election does not record the changes of %d of %s",
+			coordinated, checks.Count(len(h.Leases), "lease"))
+		return
+	}
 	if len(lost) == 0 {
 		p.OK(leases.All, "no simultaneous leader changes among %s", checks.Count(len(h.Leases), "lease")).
 			SawAmount(leases.Leases, "changed hands", checks.CountOf(len(taken)), checks.NoLimit, "")
 		return
 	}
 	when := max(0, h.At.Sub(lost[0].Acquired))
+	spread := lost[0].Acquired.Sub(lost[len(lost)-1].Acquired)
+	isSampled := slices.ContainsFunc(lost, leases.Lease.Coordinated)
+	if isSampled { // such a change was at any time between the samples
+		spread = max(spread, h.At.Sub(h.Before.At))
+	}
 	status := checks.Info
 	if when <= lately {
 		status = checks.Warning
@@ -97,10 +116,13 @@ func massLoss(p *checks.Pass) {
 	for _, l := range lost {
 		names = append(names, l.ID())
 	}
-	v := p.Judge(leases.All, status, "%d leases changed holder %s ago, within %s of each other", len(lost), ago(when), ago(lost[0].Acquired.Sub(lost[len(lost)-1].Acquired))).
+	v := p.Judge(leases.All, status, "%d leases changed holder %s ago, within %s of each other", len(lost), ago(when), ago(spread)).
 		Note(checks.NoteReason, "the leases are %s", checks.List(names, 3)).
 		Note(checks.NoteReason, "%s", why).
 		Number("leases", float64(len(lost))).Number("ago", when.Seconds())
+	if isSampled {
+		v.Note(checks.NoteDetail, "coordinated leader election records no acquire time, so that of the second sample is shown")
+	}
 	timeline.Date(v, timeline.History{
 		Episodes: []timeline.Episode{{First: lost[len(lost)-1].Acquired, Last: lost[0].Acquired}}, Until: h.At,
 	})

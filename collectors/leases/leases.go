@@ -41,6 +41,10 @@ func (l Lease) Target() collectors.Target {
 	return collectors.Target{Component: collectors.Leases, Name: l.ID()}
 }
 
+// Coordinated reports whether the API server elects the holder. It then keeps neither Acquired nor Transitions
+// (k8s.io/kubernetes, pkg/controlplane/controller/leaderelection).
+func (l Lease) Coordinated() bool { return l.Strategy != "" }
+
 // Host is the part of the holder's identity that names its host. client-go's
 // users join the host's name and a UUID by an underscore.
 func (l Lease) Host() string {
