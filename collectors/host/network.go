@@ -51,7 +51,7 @@ type PodNetwork struct {
 	Off []Sysctl `json:"off,omitempty"`
 	// Reserved counts the addresses that the host-local IPAM plugin has handed out, by its directory for a network.
 	Reserved map[string]int `json:"reserved,omitempty"`
-	// Unusable is the first CNI configuration file, if the runtime cannot load it or run its plugins.
+	// Unusable is the CNI configuration file that the runtime takes, if it cannot load it or run its plugins.
 	Unusable *CNIConfig `json:"unusable,omitempty"`
 	// Dropped is set if the policy of the FORWARD chain is DROP, and no rule accepts the pods' connections.
 	Dropped *ForwardDrop `json:"dropped,omitempty"`

@@ -36,6 +36,24 @@ func (s *Source) cniFiles(dir string) (files []string) {
 	return files
 }
 
+// loadableCNI returns the files from which a runtime takes the first. CRI-O skips those that are invalid or lack a
+// plugin's binary (github.com/cri-o/ocicni, loadNetworks). If that leaves none, the first is as faulty as on containerd.
+func (s *Source) loadableCNI(runtime host.ProgramSetup) []string {
+	files := s.cniFiles(cniDirectory(runtime.Config))
+	if runtime.Unit != "crio.service" {
+		return files
+	}
+	lacksBinary := func(p cniPlugin) bool { return s.lacksCNIBinary(p.Type, runtime.Config) }
+	loadable := slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		plugins, flaw, _ := s.parseCNI(file)
+		return flaw != "" || slices.ContainsFunc(plugins, lacksBinary)
+	})
+	if len(loadable) == 0 {
+		return files
+	}
+	return loadable
+}
+
 // cniKeys are those of the CNI specification and its reference plugins. Other plugins' keys can hold credentials.
 var cniKeys = []string{
 	"cniVersion", "plugins", "type", "delegate", "bridge", "master", "mtu", "isGateway", "ipMasq", "ipam", "ranges", "subnet", "gateway",
@@ -43,8 +61,8 @@ var cniKeys = []string{
 }
 
 // networkConfig reads the CNI configuration that is in use. It returns nil if there is none that can be parsed.
-func (s *Source) networkConfig(dir string) []host.Assignment {
-	file := cmp.Or(s.cniFiles(dir)...)
+func (s *Source) networkConfig(runtime host.ProgramSetup) []host.Assignment {
+	file := cmp.Or(s.loadableCNI(runtime)...)
 	b, err := readSome(s.at(file), smallFile)
 	var document map[string]any
 	if file == "" || err != nil || json.Unmarshal(b, &document) != nil {

@@ -21,7 +21,7 @@ func (s *Source) unusableCNI() *host.CNIConfig {
 	if len(runtime.MayImport) > 0 { // one of them may move the configurations or the plugins
 		return nil
 	}
-	files := s.cniFiles(cniDirectory(runtime.Config))
+	files := s.loadableCNI(runtime)
 	if len(files) == 0 {
 		return nil
 	}
@@ -63,28 +63,8 @@ type cniPlugin struct{ Type string }
 
 // inspectCNI returns what is wrong with a configuration file, as it follows the file's path in a sentence.
 func (s *Source) inspectCNI(file string, runtime []host.Assignment) (flaw string, isRead bool) {
-	st, statErr := os.Stat(s.at(file))
-	content, err := readSome(s.at(file), smallFile)
-	if statErr != nil || err != nil || st.Size() > smallFile {
-		return "", false
-	}
-	var config struct {
-		cniPlugin
-		Plugins []cniPlugin
-	}
-	switch isList := path.Ext(strings.TrimSuffix(file, ciliumSuffix)) == ".conflist"; {
-	case len(bytes.TrimSpace(content)) == 0:
-		return "is empty", true
-	case json.Unmarshal(content, &config) != nil:
-		return "is not valid JSON", true
-	case isList && len(config.Plugins) == 0:
-		return `lists no "plugins"`, true
-	case !isList && config.Type == "":
-		return `has no "type"; a list of plugins needs the extension .conflist`, true
-	case !isList:
-		config.Plugins = []cniPlugin{config.cniPlugin}
-	}
-	for _, p := range config.Plugins {
+	plugins, flaw, isRead := s.parseCNI(file)
+	for _, p := range plugins {
 		if s.lacksCNIBinary(p.Type, runtime) {
 			return "names the plugin " + p.Type + ", which is not installed", true
 		}
@@ -92,7 +72,33 @@ func (s *Source) inspectCNI(file string, runtime []host.Assignment) (flaw string
 			return "is left over from the plugin " + p.Type + ", which has no pod on this node", true
 		}
 	}
-	return "", true
+	return flaw, isRead
+}
+
+// parseCNI returns the plugins of a configuration file, or the flaw in its form.
+func (s *Source) parseCNI(file string) (plugins []cniPlugin, flaw string, isRead bool) {
+	st, statErr := os.Stat(s.at(file))
+	content, err := readSome(s.at(file), smallFile)
+	if statErr != nil || err != nil || st.Size() > smallFile {
+		return nil, "", false
+	}
+	var config struct {
+		cniPlugin
+		Plugins []cniPlugin
+	}
+	switch isList := path.Ext(strings.TrimSuffix(file, ciliumSuffix)) == ".conflist"; {
+	case len(bytes.TrimSpace(content)) == 0:
+		return nil, "is empty", true
+	case json.Unmarshal(content, &config) != nil:
+		return nil, "is not valid JSON", true
+	case isList && len(config.Plugins) == 0:
+		return nil, `lists no "plugins"`, true
+	case !isList && config.Type == "":
+		return nil, `has no "type"; a list of plugins needs the extension .conflist`, true
+	case !isList:
+		config.Plugins = []cniPlugin{config.cniPlugin}
+	}
+	return config.Plugins, "", true
 }
 
 // cniBinaries is the default directory of containerd and CRI-O.

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/ktriage/ktriage/collectors/host"
 )
 
 func TestUnusableCNI(t *testing.T) {
@@ -62,5 +64,38 @@ func TestUnusableCNI(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestCRIOSkipsTheCNIFilesThatItCannotLoad(t *testing.T) {
+	const bridge, calico, absent = `{"type": "bridge"}`, `{"type": "calico"}`, `{"type": "macvlan"}`
+	for name, tt := range map[string]struct {
+		files                  []string // a.conf, b.conf and so on
+		inUse, unusable, hides string
+	}{
+		"an invalid file":                {[]string{"{", bridge}, "b.conf", "", ""},
+		"a missing binary":               {[]string{absent, bridge}, "b.conf", "", ""},
+		"no file can be loaded":          {[]string{"", absent}, "", "a.conf", ""},
+		"a leftover that has its binary": {[]string{"", calico, "", bridge}, "b.conf", "b.conf", "d.conf"},
+	} {
+		root := t.TempDir()
+		write(t, root+"/usr/lib/systemd/system/crio.service", []byte("[Service]\nExecStart=/usr/bin/crio\n"))
+		for _, file := range []string{cniBinaries + "/bridge", cniBinaries + "/calico", podLogs + "/kube-system_etcd-a_1"} {
+			write(t, root+file, nil)
+		}
+		for i, text := range tt.files {
+			write(t, filepath.Join(root, cniConfigs, string(rune('a'+i))+".conf"), []byte(text))
+		}
+		var got [3]string
+		if setup, _, _ := DescribeService(Config{Root: root}, host.Runtime, "crio.service"); len(setup.Network) > 0 {
+			_, got[0] = filepath.Split(setup.Network[0].File)
+		}
+		if c := UnusableCNI(Config{Root: root}); c != nil {
+			_, got[1] = filepath.Split(c.Path)
+			_, got[2] = filepath.Split(c.Hides)
+		}
+		if want := [3]string{tt.inUse, tt.unusable, tt.hides}; got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }

@@ -59,7 +59,7 @@ func (s *Source) readSetup(r host.Role, name string) (host.ProgramSetup, bool) {
 	if name == "containerd.service" || name == "crio.service" {
 		x.Config, x.MayImport = s.runtimeConfig(name, service.Args())
 		files = append(files, x.MayImport...)
-		x.Network = s.networkConfig(cniDirectory(x.Config))
+		x.Network = s.networkConfig(x)
 	} else if host.RoleOf(unit.Program()) == r && !service.Incomplete {
 		x.Flags = flagsOf(r, service)
 	}

@@ -120,7 +120,8 @@ func (s *Source) configurationFiles(n host.Node, files host.Files) (all []host.V
 			if len(x.Config) == 0 { // it is missing or invalid
 				add(x.Role, host.RuntimeFile, defaultRuntimeConfig(x.Unit), "")
 			}
-			add(x.Role, host.NetworkFile, cmp.Or(s.cniFiles(cniDirectory(x.Config))...), "")
+			add(x.Role, host.NetworkFile, cmp.Or(s.cniFiles(cniDirectory(x.Config))...), "") // it can be restored, also if CRI-O skips it
+			add(x.Role, host.NetworkFile, cmp.Or(s.loadableCNI(x)...), "")
 		default:
 			continue
 		}
