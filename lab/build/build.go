@@ -56,7 +56,7 @@ func EnsureEtcd(ctx context.Context, lab string, progress io.Writer) error {
 
 func buildMissing(ctx context.Context, lab string, all []target, progress io.Writer) error {
 	for _, t := range all {
-		if _, err := os.Stat(t.out); err == nil {
+		if !t.isMissing() {
 			continue
 		}
 		start := time.Now()
@@ -67,6 +67,23 @@ func buildMissing(ctx context.Context, lab string, all []target, progress io.Wri
 		fmt.Fprintf(progress, "built %s in %s\n", filepath.Base(t.out), time.Since(start).Round(time.Second))
 	}
 	return nil
+}
+
+// buildMissingFromLab looks for the lab module only if there is something to build.
+func buildMissingFromLab(ctx context.Context, all []target, progress io.Writer) error {
+	if !slices.ContainsFunc(all, target.isMissing) {
+		return nil
+	}
+	lab, err := ModuleDir(ctx)
+	if err != nil {
+		return err
+	}
+	return buildMissing(ctx, lab, all, progress)
+}
+
+func (t target) isMissing() bool {
+	_, err := os.Stat(t.out)
+	return err != nil
 }
 
 const strip = "-s -w"
@@ -81,19 +98,19 @@ func targets(b Binaries, v Versions, k3s bool) []target {
 	if v != Default { // the lab's own module requires the only Kubernetes that is compiled
 		return all
 	}
-	kubernetes := strip + stampKubernetes(v.Kubernetes)
-	all = append(all,
-		target{b.APIServer, "k8s.io/kubernetes/cmd/kube-apiserver", ".", kubernetes},
-		target{b.ControllerManager, "k8s.io/kubernetes/cmd/kube-controller-manager", ".", kubernetes},
-		target{b.Scheduler, "k8s.io/kubernetes/cmd/kube-scheduler", ".", kubernetes},
-	)
+	all = append(all, kubernetesTarget(b.APIServer), kubernetesTarget(b.ControllerManager), kubernetesTarget(b.Scheduler))
 	if k3s {
 		all = append(all,
 			target{b.Kine, "github.com/k3s-io/kine", "kine", strip},
-			target{b.OneBinary, "cmd/onebinary/main.go", ".", kubernetes}, // naming the file overrides its build constraint
+			target{b.OneBinary, "cmd/onebinary/main.go", ".", strip + stampKubernetes(v.Kubernetes)}, // naming the file overrides its build constraint
 		)
 	}
 	return all
+}
+
+// kubernetesTarget is the program of the default set that has the file's name.
+func kubernetesTarget(out string) target {
+	return target{out, "k8s.io/kubernetes/cmd/" + filepath.Base(out), ".", strip + stampKubernetes(Default.Kubernetes)}
 }
 
 // etcdModule is the folder of the module that requires that version. The lab's

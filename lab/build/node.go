@@ -2,9 +2,7 @@ package build
 
 import (
 	"context"
-	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 )
 
@@ -19,36 +17,27 @@ type NodeBinaries struct {
 	Crictl  string
 }
 
-// EnsureNode builds the missing ones, which works only from within the lab module. etcd has the given version;
-// etcdctl and etcdutl are those of the default set.
+// EnsureNode builds the missing ones, which works only from within the lab module. etcd has the given version.
+// etcdctl is that of the default set. So is etcdutl for that set's etcd; an older etcd gets that of the previous minor version.
 func EnsureNode(ctx context.Context, etcd string, progress io.Writer) (NodeBinaries, error) {
 	cache, err := CacheDir()
 	if err != nil {
 		return NodeBinaries{}, err
 	}
-	shared := Paths(cache, Default)
+	etcdutl := Default.OldEtcd
+	if etcd == Default.Etcd {
+		etcdutl = etcd
+	}
 	b := NodeBinaries{
-		Etcd: Paths(cache, Versions{Etcd: etcd}).Etcd, Etcdctl: shared.Etcdctl,
-		Etcdutl: filepath.Join(filepath.Dir(shared.OldEtcd), "etcdutl"),
+		Etcd:    Paths(cache, Versions{Etcd: etcd}).Etcd,
+		Etcdctl: Paths(cache, Default).Etcdctl,
+		Etcdutl: filepath.Join(cache, "etcd-"+etcdutl, "etcdutl"),
 		Crictl:  filepath.Join(cache, "crictl-"+crictlVersion, "crictl"),
 	}
-	for _, t := range []target{
-		{b.Etcd, "go.etcd.io/etcd/server/v3", etcdModule(etcd), "-s -w"},
-		{b.Etcdctl, "go.etcd.io/etcd/etcdctl/v3", etcdModule(Default.Etcd), "-s -w"},
-		{b.Etcdutl, "go.etcd.io/etcd/etcdutl/v3", etcdModule(Default.OldEtcd), "-s -w"},
-		{b.Crictl, "sigs.k8s.io/cri-tools/cmd/crictl", "crictl", "-s -w"},
-	} {
-		if _, err := os.Stat(t.out); err == nil {
-			continue
-		}
-		lab, err := ModuleDir(ctx)
-		if err != nil {
-			return b, err
-		}
-		fmt.Fprintf(progress, "building %s\n", filepath.Base(t.out))
-		if err := t.build(ctx, lab, progress); err != nil {
-			return b, fmt.Errorf("build %s: %w", filepath.Base(t.out), err)
-		}
-	}
-	return b, nil
+	return b, buildMissingFromLab(ctx, []target{
+		{b.Etcd, "go.etcd.io/etcd/server/v3", etcdModule(etcd), strip},
+		{b.Etcdctl, "go.etcd.io/etcd/etcdctl/v3", etcdModule(Default.Etcd), strip},
+		{b.Etcdutl, "go.etcd.io/etcd/etcdutl/v3", etcdModule(etcdutl), strip},
+		{b.Crictl, "sigs.k8s.io/cri-tools/cmd/crictl", "crictl", strip},
+	}, progress)
 }

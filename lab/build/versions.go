@@ -18,7 +18,7 @@ type Versions struct {
 
 // Default is the set that is built unless another is asked for.
 var Default = Versions{
-	Kubernetes: "v1.37.2",
+	Kubernetes: "v1.38.0",
 	Etcd:       "v3.7.3",
 	Kwok:       "v0.8.0",
 	Kine:       "v0.17.5",

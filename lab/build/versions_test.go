@@ -16,6 +16,9 @@ func TestVersionsAreThoseOfGoMod(t *testing.T) {
 			{etcdModule(v.Etcd), "go.etcd.io/etcd/etcdctl/v3 " + v.Etcd},
 			{etcdModule(v.OldEtcd), "go.etcd.io/etcd/server/v3 " + v.OldEtcd},
 			{"etcd-" + EarlyEtcd[1:], "go.etcd.io/etcd/server/v3 " + EarlyEtcd},
+			{"containerd", "github.com/containerd/containerd/v2 " + ContainerdVersion},
+			{"coredns", "github.com/coredns/coredns " + CoreDNSVersion},
+			{"crictl", "sigs.k8s.io/cri-tools " + crictlVersion},
 			{"kwok", "sigs.k8s.io/kwok " + v.Kwok},
 			{"kine", "github.com/k3s-io/kine " + v.Kine},
 		} {
@@ -33,7 +36,7 @@ func TestVersionsAreThoseOfGoMod(t *testing.T) {
 
 func TestFind(t *testing.T) {
 	for line, want := range map[string]string{
-		"": Default.Kubernetes, "1.34": "v1.34.3", "v1.34.3": "v1.34.3", "v1.34": "v1.34.3", "1.37": Default.Kubernetes,
+		"": Default.Kubernetes, "1.34": "v1.34.3", "v1.34.3": "v1.34.3", "v1.34": "v1.34.3", "1.38": Default.Kubernetes,
 		"1.3": "", "2": "", "nonsense": "",
 	} {
 		v, err := Find(line)

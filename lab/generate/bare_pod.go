@@ -51,7 +51,7 @@ func (p *prober) ensureBarePod(ctx context.Context) error {
 		return err
 	}
 	spec := barePodSpec()
-	spec.NodeName = p.lab.Nodes[0].Name
+	spec.NodeName = p.lab.AppNodes()[0].Name
 	if err := create(ctx, pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: barePodName}, Spec: spec}); err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (p *prober) ensureBarePod(ctx context.Context) error {
 			return fmt.Errorf("the bare pod is %s and not ready", pod.Status.Phase)
 		}
 		p.bare = &barePod{pod.UID, strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")}
-		return p.lab.Nodes[0].Run(ctx, fmt.Sprintf("echo %s >%s", pod.UID, p.bare.file("work")))
+		return p.lab.AppNodes()[0].Run(ctx, fmt.Sprintf("echo %s >%s", pod.UID, p.bare.file("work")))
 	})
 }
 
@@ -75,8 +75,8 @@ func (p *prober) barePodLosses(ctx context.Context) ([]string, error) {
 		return nil, nil
 	}
 	// The cgroups of the processes name the running containers, also while containerd is down.
-	running, noProcesses := p.lab.Nodes[0].Output(ctx, "cat /proc/[0-9]*/cgroup 2>/dev/null | sort -u")
-	content, noNode := p.lab.Nodes[0].Output(ctx, fmt.Sprintf("[ ! -e %s ] || cat %[1]s", p.bare.file("work")))
+	running, noProcesses := p.lab.AppNodes()[0].Output(ctx, "cat /proc/[0-9]*/cgroup 2>/dev/null | sort -u")
+	content, noNode := p.lab.AppNodes()[0].Output(ctx, fmt.Sprintf("[ ! -e %s ] || cat %[1]s", p.bare.file("work")))
 	if err := errors.Join(noProcesses, noNode); err != nil {
 		return nil, fmt.Errorf("look for the bare pod: %w", err)
 	}
@@ -116,7 +116,7 @@ func (p *prober) reportsReadiness(ctx context.Context, want bool) error {
 	if want {
 		command = "touch "
 	}
-	if err := p.lab.Nodes[0].Run(ctx, command+p.bare.file("ready")); err != nil {
+	if err := p.lab.AppNodes()[0].Run(ctx, command+p.bare.file("ready")); err != nil {
 		return err
 	}
 	pod, err := p.user.CoreV1().Pods(namespace).Get(ctx, barePodName, metav1.GetOptions{})

@@ -53,7 +53,7 @@ func newNamespace(name string) string {
 
 func newDeployment(namespace, name string, replicas int, filter string) string {
 	return fmt.Sprintf(`kubectl -n %s create deployment %s --image=%s --replicas=%d --dry-run=client -o json |
-		jq '.spec.template.spec |= (.tolerations = [{key: "node-role.kubernetes.io/control-plane"}] | %s)' | kubectl create -f -
+		jq '.spec.template.spec |= (.tolerations = (env.TOLERATIONS | fromjson) | %s)' | kubectl create -f -
 		`, namespace, name, kubeadm.WorkloadImage, replicas, filter)
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/lab/build"
 	"github.com/ktriage/ktriage/lab/trial"
 )
 
@@ -54,6 +55,12 @@ func (f Fault) choices() trial.Choices {
 	if len(c.Nodes) == 0 {
 		c.Nodes = []int{f.Nodes}
 	}
+	if len(c.Workers) == 0 { // scripts have to be written for workers
+		c.Workers = []int{0}
+	}
+	if f.UpgradeFrom != "" {
+		c.Kubernetes = []string{build.Prebuilt.Line()}
+	}
 	if len(c.Record) == 0 && f.isSequence() {
 		c.Record = []trial.RecordAge{trial.OutdatedRecord}
 	}
@@ -61,6 +68,12 @@ func (f Fault) choices() trial.Choices {
 		c.Cluster = []trial.Style{trial.DefaultCluster}
 	}
 	return c
+}
+
+// Prefer returns the fault with only the preferred version and number of workers, where its file allows them.
+func (f Fault) Prefer(preferred trial.Choices) Fault {
+	f.Conditions = new(f.choices().Prefer(preferred))
+	return f
 }
 
 // Draw returns the fault's conditions for a seed.

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -63,7 +64,8 @@ func (s *scene) createCluster(ctx context.Context) (err error) {
 	s.checks = nil
 	s.lab, err = s.grader.Up(ctx, kubeadm.Options{
 		Nodes:      s.conditions.Nodes,
-		Kubernetes: s.fault.UpgradeFrom,
+		Workers:    s.conditions.Workers,
+		Kubernetes: cmp.Or(s.fault.UpgradeFrom, s.conditions.Kubernetes),
 		Customised: s.conditions.Cluster == trial.CustomisedCluster,
 		Production: s.conditions.Cluster == trial.HardenedCluster,
 		AddOns:     s.conditions.AddOns,

@@ -44,7 +44,7 @@ func protection(name string, words ...string) trial.Asset {
 
 func (p *prober) readProtections(ctx context.Context, apiAnswers bool) (protections, error) {
 	all := protections{}
-	for _, m := range p.lab.Nodes {
+	for _, m := range p.lab.AllNodes() {
 		files, err := readFiles(ctx, m, []string{manifestDir + "/*.yaml", kubeletConfig})
 		if err != nil {
 			return nil, err

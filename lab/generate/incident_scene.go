@@ -2,6 +2,7 @@ package generate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -46,7 +47,7 @@ const (
 	stepOfFault = "the fault's own probe"
 )
 
-func (s *scene) Nodes() []kubeadm.Machine { return s.lab.Nodes }
+func (s *scene) Nodes() []kubeadm.Machine { return s.lab.AllNodes() }
 
 func (s *scene) shell() faultShell {
 	return faultShell{lab: s.lab, extent: s.conditions.Extent, owner: s.conditions.Owner}
@@ -68,6 +69,9 @@ func (s *scene) Observe(ctx context.Context) (trial.Observation, error) {
 	}
 	if len(s.fault.Works) > 0 {
 		failure := s.shell().run(ctx, s.fault.Works)
+		if errors.Is(failure, trial.ErrBrokenScript) {
+			return trial.Observation{}, fmt.Errorf("%s: %w", stepOfFault, failure)
+		}
 		m.found[stepOfFault] = finding{passed: failure == nil, err: failure}
 	}
 	o := m.found.observation()
@@ -75,9 +79,12 @@ func (s *scene) Observe(ctx context.Context) (trial.Observation, error) {
 		o.Missing = append(o.Missing, trial.Asset{Kind: trial.Data, Name: name})
 	}
 	for _, check := range s.checks {
-		if s.shell().run(ctx, check.scripts) == nil {
+		switch err := s.shell().run(ctx, check.scripts); {
+		case errors.Is(err, trial.ErrBrokenScript):
+			return trial.Observation{}, fmt.Errorf("look for %s: %w", check.Name, err)
+		case err == nil:
 			check.seen = true
-		} else if check.seen || o.Works() {
+		case check.seen || o.Works():
 			o.Missing = append(o.Missing, check.Asset)
 		}
 	}

@@ -87,7 +87,7 @@ func (p *prober) install(ctx context.Context) error {
 			Selector: &metav1.LabelSelector{MatchLabels: meta.Labels},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: meta.Labels}, Spec: webPod()},
 		}}),
-		create(ctx, p.root.AppsV1().Deployments(namespace), cartDeployment()))
+		create(ctx, p.root.AppsV1().Deployments(namespace), cartDeployment(p.lab)))
 	if err != nil {
 		return err
 	}
@@ -117,10 +117,13 @@ func webPod() corev1.PodSpec {
 	}
 }
 
-// cartDeployment is an ordinary workload, except that it may run on a control-plane node.
-func cartDeployment() *appsv1.Deployment {
+// cartDeployment is an ordinary workload, except that in a lab without workers it may run on a control-plane node.
+func cartDeployment(lab *kubeadm.Lab) *appsv1.Deployment {
 	labels, pod := map[string]string{"app": cart}, webPod()
-	pod.Tolerations = []corev1.Toleration{{Key: "node-role.kubernetes.io/control-plane"}}
+	pod.Tolerations = nil
+	if len(lab.Workers) == 0 {
+		pod.Tolerations = []corev1.Toleration{{Key: "node-role.kubernetes.io/control-plane"}}
+	}
 	pod.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
 	return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: cart, Labels: labels}, Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -246,7 +249,19 @@ func (p *prober) readingSteps() []step {
 		}
 		steps = append(steps,
 			step{name: "old token at " + m.Name, tests: []Function{Authenticate}, needs: api,
-				run: func(ctx context.Context) error { return p.accepts(ctx, m, p.token) }},
+				run: func(ctx context.Context) error { return p.accepts(ctx, m, p.token) }})
+		for _, node := range p.lab.AllNodes() {
+			steps = append(steps, step{name: stepLog(m, node), tests: []Function{ReachKubelets}, needs: api, run: func(ctx context.Context) error {
+				pod, err := p.webPodOn(ctx, node)
+				if err != nil {
+					return err
+				}
+				return p.get(ctx, m, "", "/api/v1/namespaces/"+namespace+"/pods/"+pod+"/log")
+			}})
+		}
+	}
+	for _, m := range p.lab.AllNodes() {
+		steps = append(steps,
 			step{name: stepService(m), tests: []Function{Services}, run: func(ctx context.Context) error {
 				_, err := fetchResolvConf(ctx, m, p.webIP)
 				return err
@@ -260,17 +275,16 @@ func (p *prober) readingSteps() []step {
 			}},
 			step{name: stepName(m), tests: []Function{DNS}, needs: []string{stepRead, stepService(m)},
 				run: func(ctx context.Context) error { return resolves(ctx, m, p.dnsIP, serviceName(web), p.webIP) }})
-		for _, node := range p.lab.Nodes {
-			steps = append(steps, step{name: stepLog(m, node), tests: []Function{ReachKubelets}, needs: api, run: func(ctx context.Context) error {
-				pod, err := p.webPodOn(ctx, node)
-				if err != nil {
-					return err
-				}
-				return p.get(ctx, m, "", "/api/v1/namespaces/"+namespace+"/pods/"+pod+"/log")
-			}})
-		}
 	}
 	return steps
+}
+
+// apiFor is the control-plane node through which the probes reach a node's kubelet.
+func (p *prober) apiFor(m kubeadm.Machine) kubeadm.Machine {
+	if slices.Contains(p.lab.Workers, m) {
+		return p.lab.Nodes[0]
+	}
+	return m
 }
 
 func serviceName(name string) string { return name + "." + namespace + ".svc.cluster.local" }
@@ -308,7 +322,7 @@ func (p *prober) webPodOn(ctx context.Context, m kubeadm.Machine) (string, error
 }
 
 func (p *prober) nodesReady(ctx context.Context) error {
-	for _, m := range p.lab.Nodes {
+	for _, m := range p.lab.AllNodes() {
 		node, err := p.user.CoreV1().Nodes().Get(ctx, m.Name, metav1.GetOptions{})
 		if err != nil {
 			return err

@@ -20,7 +20,7 @@ func (p *prober) editSteps() []step {
 	if p.bare == nil {
 		return nil
 	}
-	node := p.lab.Nodes[0]
+	node := p.lab.AppNodes()[0]
 	afterDNS := []string{stepName(node)}
 	return []step{
 		{name: stepDNSOverTCP, tests: []Function{DNS}, needs: afterDNS,
@@ -38,7 +38,7 @@ func (p *prober) editSteps() []step {
 
 // requestAsPod resolves a name of the API server's Service, checks the certificate for that name, and sends a ServiceAccount token.
 func (p *prober) requestAsPod(ctx context.Context, name string) error {
-	node := p.lab.Nodes[0]
+	node := p.lab.AppNodes()[0]
 	if err := resolves(ctx, node, p.dnsIP, name+".cluster.local", p.apiIP); err != nil {
 		return err
 	}

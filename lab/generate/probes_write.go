@@ -69,11 +69,13 @@ func (r *round) writingSteps() []step {
 		{name: stepEndpoints, tests: []Function{Services, Reconcile}, needs: []string{stepRollout}, run: r.addService},
 	}
 	for _, m := range r.lab.Nodes {
-		token, pod, service := "new token at "+m.Name, "new pod on "+m.Name, "new Service from "+m.Name
+		steps = append(steps, step{name: stepNewToken(m), tests: []Function{Authenticate}, needs: []string{r.stepAPI(m)},
+			run: func(ctx context.Context) error { return r.newToken(ctx, m) }})
+	}
+	for _, m := range r.lab.AllNodes() {
+		token, pod, service := stepNewToken(r.apiFor(m)), "new pod on "+m.Name, "new Service from "+m.Name
 		var resolvConf string
 		steps = append(steps,
-			step{name: token, tests: []Function{Authenticate}, needs: []string{r.stepAPI(m)},
-				run: func(ctx context.Context) error { return r.newToken(ctx, m) }},
 			step{name: pod, tests: []Function{StartPods}, needs: []string{stepAdmit, token}, run: func(ctx context.Context) (err error) {
 				resolvConf, err = r.startPod(ctx, m)
 				return err
@@ -89,7 +91,7 @@ func (r *round) writingSteps() []step {
 			// Asked any earlier, CoreDNS could cache that the name does not exist.
 			step{name: "name of a " + service, tests: []Function{DNS}, needs: []string{service, stepName(m)},
 				run: func(ctx context.Context) error { return resolves(ctx, m, r.dnsIP, serviceName(r.name), r.serviceIP) }},
-			step{name: "exec on " + m.Name, tests: []Function{ReachKubelets}, needs: []string{stepLog(m, m)},
+			step{name: "exec on " + m.Name, tests: []Function{ReachKubelets}, needs: []string{stepLog(r.apiFor(m), m)},
 				run: func(ctx context.Context) error { return r.exec(ctx, m) }})
 	}
 	for i := range steps {
@@ -97,6 +99,8 @@ func (r *round) writingSteps() []step {
 	}
 	return steps
 }
+
+func stepNewToken(m kubeadm.Machine) string { return "new token at " + m.Name }
 
 func (r *round) write(ctx context.Context) error {
 	maps, m := r.user.CoreV1().ConfigMaps(namespace), &corev1.ConfigMap{ObjectMeta: r.meta("")}
@@ -251,7 +255,7 @@ func (r *round) exec(ctx context.Context, m kubeadm.Machine) error {
 	if err != nil {
 		return err
 	}
-	return r.lab.Workstation.Run(ctx, fmt.Sprintf("timeout %v kubectl --server=https://%s:6443 -n %s exec %s -- /busybox true", attemptLimit, m.IP, namespace, pod))
+	return r.lab.Workstation.Run(ctx, fmt.Sprintf("timeout %v kubectl --server=https://%s:6443 -n %s exec %s -- /busybox true", attemptLimit, r.apiFor(m).IP, namespace, pod))
 }
 
 func unlessGone(err error) error {

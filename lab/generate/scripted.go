@@ -1,20 +1,15 @@
 package generate
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/url"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/ktriage/ktriage/lab/kubeadm"
 	"github.com/ktriage/ktriage/lab/trial"
 )
 
@@ -37,17 +32,11 @@ type Fault struct {
 	digest, incidentDigest string
 }
 
-// A FaultScript is a bash script for one machine, or for each node.
+// A FaultScript is a bash script for one machine, or for each node of a kind.
 type FaultScript struct {
 	Node   string `json:"node"`
 	Script string `json:"script"`
 }
-
-const (
-	eachNode = "all"
-	// scriptLimit ends a script that hangs.
-	scriptLimit = 5 * time.Minute
-)
 
 // ReadFaults reads the YAML files of a directory in the order of their names. It reports the mistakes of all files at once.
 func ReadFaults(dir string) ([]Fault, error) { return trial.ReadFaults(dir, parseFault) }
@@ -99,7 +88,7 @@ func (f Fault) validateScripts(field string, scripts []FaultScript) error {
 	if len(scripts) == 0 {
 		return fmt.Errorf("%s has no script", field)
 	}
-	machines := slices.Concat([]string{"cp-1", "cp-2", "cp-3"}[:f.fewestNodes()], []string{eachNode, "workstation"})
+	machines := slices.Concat([]string{"cp-1", "cp-2", "cp-3"}[:f.fewestNodes()], []string{eachNode, eachAppNode, firstAppNode, "workstation"})
 	for i, s := range scripts {
 		if !slices.Contains(machines, s.Node) {
 			return fmt.Errorf("item %d of %s: node must be one of %s", i+1, field, strings.Join(machines, ", "))
@@ -124,44 +113,4 @@ func (p *Plan) scriptedChanges() []Change {
 		}
 	}
 	return changes
-}
-
-// A faultShell runs the scripts of a fault's file.
-type faultShell struct {
-	lab    *kubeadm.Lab
-	extent trial.Extent
-	owner  trial.Owner
-	// keepGoing continues after a failed command, which otherwise ends all scripts.
-	keepGoing bool
-}
-
-func (b *Bench) shell(f *Fault) faultShell { return faultShell{lab: b.lab, extent: f.firstExtent()} }
-
-// run runs the scripts one after another.
-func (sh faultShell) run(ctx context.Context, scripts []FaultScript) error {
-	option := "-e"
-	if sh.keepGoing {
-		option = "+e"
-	}
-	extent := extentVariable + "=" + string(sh.extent)
-	owner := "OWNER=" + string(cmp.Or(sh.owner, trial.NoOwner))
-	var errs []error
-	for _, s := range scripts {
-		for _, m := range append(slices.Clone(sh.lab.Nodes), sh.lab.Workstation) {
-			isNode := m != sh.lab.Workstation
-			if runsHere := s.Node == m.Name || (s.Node == eachNode && isNode); !runsHere {
-				continue
-			}
-			cmd := m.Command(ctx, "env", extent, owner, "timeout", "--kill-after=10", fmt.Sprint(scriptLimit.Seconds()), "bash", option)
-			cmd.Stdin = strings.NewReader(ownerTools + "{\n" + s.Script + "\n} </dev/null")
-			// A process that the script leaves in the background keeps its output open.
-			if out, err := cmd.CombinedOutput(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-				errs = append(errs, fmt.Errorf("the script on %s: %w: %s", m.Name, err, out))
-			}
-			if len(errs) > 0 && !sh.keepGoing {
-				return errs[0]
-			}
-		}
-	}
-	return errors.Join(errs...)
 }

@@ -30,13 +30,13 @@ type addOn struct {
 	works string
 }
 
-// addOnOverlay sets the image, and tolerates the taint that every node of a lab has. Faults rely on that taint.
+// addOnOverlay sets the image, and the tolerations of applications.
 const addOnOverlay = `resources: [upstream/%s]
 patches:
 - target: {kind: Deployment}
   patch: |
     - {op: replace, path: /spec/template/spec/containers/0/image, value: "%s"}
-    - {op: add, path: /spec/template/spec/tolerations, value: [{key: node-role.kubernetes.io/control-plane}]}
+    - {op: add, path: /spec/template/spec/tolerations, value: %s}
     %s
 `
 
@@ -118,7 +118,7 @@ func (o Options) checkAddOns() error {
 
 // startAddOns loads the images on every node, applies the manifests and waits until each add-on works.
 func (l *Lab) startAddOns(ctx context.Context, s AddOnSoftware) error {
-	err := each(l.Nodes, func(m Machine) error { return m.importArchives(ctx, s.archives) })
+	err := each(l.AllNodes(), func(m Machine) error { return m.importArchives(ctx, s.archives) })
 	if err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func (l *Lab) applyAddOn(ctx context.Context, a installedAddOn) error {
 	if err := os.CopyFS(filepath.Join(dir, "upstream"), manifests); err != nil {
 		return err
 	}
-	overlay := fmt.Appendf(nil, addOnOverlay, a.kustomization, a.image().name, a.patch)
+	overlay := fmt.Appendf(nil, addOnOverlay, a.kustomization, a.image().name, l.AppTolerations(), a.patch)
 	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), overlay, 0o644); err != nil {
 		return err
 	}

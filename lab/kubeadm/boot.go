@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -27,10 +28,14 @@ var rootfs embed.FS
 
 // boot starts the machine's systemd, which outlives the caller.
 func (l *Lab) boot(ctx context.Context, m Machine, s Software) error {
-	role, programs := "node", []string{s.conda("kubectl"), s.conda("kubeadm"), s.conda("kubelet"), s.built.Crictl}
-	programs = append(programs, l.Options.Layout.programs(s)...)
+	role, programs := "node", []string{s.program("kubectl"), s.program("kubeadm"), s.program("kubelet"), s.built.Crictl}
+	programs = append(programs, s.containerd...)
+	isControlPlane := slices.Contains(l.Nodes, m)
+	if isControlPlane {
+		programs = append(programs, l.Options.Layout.programs(s)...)
+	}
 	if m == l.Workstation {
-		role, programs = "workstation", []string{s.conda("kubectl")}
+		role, programs = "workstation", []string{s.program("kubectl")}
 	}
 	if err := errors.Join(l.render(m, "common"), l.render(m, role)); err != nil {
 		return err
@@ -40,7 +45,7 @@ func (l *Lab) boot(ctx context.Context, m Machine, s Software) error {
 			return err
 		}
 	}
-	if l.Options.Layout != Stacked && m != l.Workstation {
+	if l.Options.Layout != Stacked && isControlPlane {
 		if err := errors.Join(l.render(m, "layouts/common"), l.render(m, "layouts/"+l.Options.Layout.String())); err != nil {
 			return err
 		}
@@ -88,6 +93,7 @@ func (l *Lab) render(m Machine, tree string) error {
 	data := map[string]any{
 		"Name": m.Name, "IP": m.IP, "Layout": l.Options.Layout.String(), "PodCIDR": m.PodCIDR, "Nodes": l.Nodes, "Gateway": l.Workstation.IP,
 		"Kubernetes": l.release.Kubernetes, "ConfigAPI": l.release.configAPI, "EtcdTag": l.release.etcdTag(),
+		"AllNodes": l.AllNodes(), "Compiled": l.release.isCompiled(), "NetworkImage": networkImage,
 		"PauseImage": l.release.pause, "MaxOpenFiles": files.Max,
 		"Production": l.Options.Production, "VirtualIP": VirtualIP, "Issuer": issuer, "KeepalivedImage": keepalivedImage,
 	}

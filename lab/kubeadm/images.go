@@ -25,7 +25,7 @@ func (s Software) images() []image {
 	component := func(name string) image {
 		return image{
 			name:  "registry.k8s.io/" + name + ":" + s.release.Kubernetes,
-			files: map[string]string{"/usr/local/bin/" + name: s.conda(name)},
+			files: map[string]string{"/usr/local/bin/" + name: s.program(name)},
 		}
 	}
 	proxy := component("kube-proxy")
@@ -44,7 +44,7 @@ func (s Software) images() []image {
 				"/usr/local/bin/etcd": s.built.Etcd, "/usr/local/bin/etcdctl": s.built.Etcdctl, "/usr/local/bin/etcdutl": s.built.Etcdutl,
 			},
 		},
-		{name: s.release.coreDNS, entrypoint: []string{"/coredns"}, files: map[string]string{"/coredns": s.conda("coredns")}},
+		{name: s.release.coreDNS, entrypoint: []string{"/coredns"}, files: map[string]string{"/coredns": s.coreDNS}},
 	}
 	// The health check of kubeadm upgrade runs it with -v, which must exit.
 	pause := []string{"/busybox", "sh", "-c", `[ "$1" = -v ] || exec /busybox sleep 2147483647`, "pause"}

@@ -1,6 +1,6 @@
 // Package kubeadm runs a cluster made by the real kubeadm on one Linux host, without a container engine or a registry.
 //
-// Each machine is a systemd in its own namespaces and cgroups. Control-plane nodes run the kubelet, containerd and
+// Each machine is a systemd in its own namespaces and cgroups. Nodes run the kubelet, containerd and
 // runc. The workstation has only a kubeconfig; it also holds the bridge, so the lab has no link to the host's network.
 package kubeadm
 
@@ -13,6 +13,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+
+	"github.com/ktriage/ktriage/lab/build"
 )
 
 // DirEnv overrides the lab's directory.
@@ -28,15 +31,18 @@ func DefaultDir() string { return cmp.Or(os.Getenv(DirEnv), "/var/tmp/ktriage-ku
 type Options struct {
 	// Nodes is the number of stacked control-plane nodes: 1 or 3.
 	Nodes int `json:"nodes"`
+	// Workers is the number of further nodes. With any, applications run there, and a DaemonSet sets up the pod network.
+	Workers int `json:"workers,omitempty"`
 	// Layout is how the control plane is run.
 	Layout Layout `json:"layout,omitempty"`
-	// Kubernetes is the minor version of one of [Releases]. Empty means the newest.
+	// Kubernetes is the minor version of one of [Releases]. Empty means the default of [FindRelease].
 	Kubernetes string `json:"kubernetes"`
 	// NoCNI leaves the cluster as kubeadm does, without a network plugin.
 	NoCNI bool `json:"noCNI"`
 	// Customised gives the first node manifests that an operator has worked on, and backup copies of them.
 	Customised bool `json:"customised"`
-	// Production customises the cluster as production ones are. It needs one node and excludes the options above.
+	// Production customises the cluster as production ones are. It needs one control-plane node and Kubernetes 1.34
+	// or later, and excludes NoCNI and Customised.
 	Production bool `json:"production"`
 	// AddOns runs metrics-server, Kueue and local-path-provisioner. It needs a layout with kubeadm, and excludes
 	// NoCNI and Production.
@@ -50,8 +56,10 @@ type Lab struct {
 	Dir         string
 	Options     Options
 	Workstation Machine
-	Nodes       []Machine
-	release     Release
+	// Nodes are those of the control plane.
+	Nodes   []Machine
+	Workers []Machine
+	release Release
 }
 
 func newLab(dir string, o Options) (*Lab, error) {
@@ -66,13 +74,11 @@ func newLab(dir string, o Options) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Production && (o.Nodes != 1 || o.Kubernetes != "" || o.NoCNI || o.Customised) {
-		return nil, errors.New("a production lab has one node, the default version and a network plugin, and cannot also be customised")
+	isOld := release.Kubernetes != build.Prebuilt.Kubernetes && !release.isCompiled()
+	if o.Production && (o.Nodes != 1 || isOld || o.NoCNI || o.Customised) {
+		return nil, errors.New("a production lab has one control-plane node, Kubernetes 1.34 or later and a network plugin, and cannot also be customised")
 	}
-	if err := o.checkLayout(); err != nil {
-		return nil, err
-	}
-	if err := o.checkAddOns(); err != nil {
+	if err := cmp.Or(o.checkLayout(), o.checkAddOns(), o.checkWorkers()); err != nil {
 		return nil, err
 	}
 	l := &Lab{Dir: dir, Options: o, release: release}
@@ -83,6 +89,10 @@ func newLab(dir string, o Options) (*Lab, error) {
 			Name: name, IP: fmt.Sprintf("10.88.0.%d", 11+i), PodCIDR: fmt.Sprintf("10.244.%d.0/24", i),
 			dir: filepath.Join(dir, name),
 		})
+	}
+	for i := range o.Workers {
+		name := fmt.Sprintf("worker-%d", i+1)
+		l.Workers = append(l.Workers, Machine{Name: name, IP: fmt.Sprintf("10.88.0.%d", 31+i), dir: filepath.Join(dir, name)})
 	}
 	return l, nil
 }
@@ -113,15 +123,17 @@ func (l *Lab) Shared(name string) string { return filepath.Join(l.Dir, "shared",
 
 // Machine finds a machine by its host name.
 func (l *Lab) Machine(name string) (Machine, error) {
+	var names []string
 	for _, m := range l.machines() {
 		if m.Name == name {
 			return m, nil
 		}
+		names = append(names, m.Name)
 	}
-	return Machine{}, fmt.Errorf("no machine %q: the lab has workstation and cp-1 to cp-%d", name, len(l.Nodes))
+	return Machine{}, fmt.Errorf("no machine %q: the lab has %s", name, strings.Join(names, ", "))
 }
 
-func (l *Lab) machines() []Machine { return append([]Machine{l.Workstation}, l.Nodes...) }
+func (l *Lab) machines() []Machine { return append([]Machine{l.Workstation}, l.AllNodes()...) }
 
 // Down stops the lab in dir, if there is one, and removes its cgroups and files. It goes on after ctx is cancelled,
 // because the cgroups stay busy until the killed processes have exited.

@@ -75,7 +75,7 @@ func (l Layout) programs(s Software) []string {
 	case EtcdUnit:
 		return etcd
 	case Units, K0s:
-		return append(etcd, s.conda("kube-apiserver"), s.conda("kube-controller-manager"), s.conda("kube-scheduler"), s.conda("kube-proxy"))
+		return append(etcd, s.program("kube-apiserver"), s.program("kube-controller-manager"), s.program("kube-scheduler"), s.program("kube-proxy"))
 	}
 	return nil
 }

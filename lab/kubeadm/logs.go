@@ -13,7 +13,7 @@ func (l *Lab) SaveLogs(ctx context.Context, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	return each(l.Nodes, func(m Machine) error {
+	return each(l.AllNodes(), func(m Machine) error {
 		err := m.Run(ctx, `rm -rf /tmp/logs; mkdir -p /tmp/logs /var/log/pods; cd /tmp/logs
 			for unit in `+strings.Join(l.Options.Layout.Services(), " ")+`; do journalctl -u $unit >$unit.log; done
 			cp -r /var/log/pods .; [ ! -d /etc/kubernetes/manifests ] || cp -r /etc/kubernetes/manifests .`)

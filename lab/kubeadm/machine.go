@@ -28,8 +28,9 @@ const (
 
 // Machine is a node or the workstation.
 type Machine struct {
-	Name    string
-	IP      string
+	Name string
+	IP   string
+	// PodCIDR is used only in a lab without workers.
 	PodCIDR string
 	dir     string
 }

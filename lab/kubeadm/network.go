@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// connect links every node to a bridge on the workstation and routes the pod subnets between the nodes.
+// connect links every node to a bridge on the workstation. Without workers, it also routes the pod subnets between the nodes.
 // kubeadm needs a default route; it leads to the workstation and ends there.
 func (l *Lab) connect(ctx context.Context) error {
 	hub, err := l.Workstation.initPID()
@@ -20,7 +20,7 @@ func (l *Lab) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return each(l.Nodes, func(m Machine) error {
+	return each(l.AllNodes(), func(m Machine) error {
 		pid, err := m.initPID()
 		if err != nil {
 			return err
@@ -33,7 +33,7 @@ func (l *Lab) connect(ctx context.Context) error {
 		script := fmt.Sprintf(`ip addr add %s/24 dev eth0; ip link set eth0 up; ip route add default via %s
 			echo 1 >/proc/sys/net/ipv4/ip_forward`, m.IP, l.Workstation.IP)
 		for _, peer := range l.Nodes {
-			if peer != m {
+			if peer != m && len(l.Workers) == 0 {
 				script += fmt.Sprintf("\nip route add %s via %s", peer.PodCIDR, peer.IP)
 			}
 		}

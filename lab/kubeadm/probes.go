@@ -49,6 +49,10 @@ func (l *Lab) Probes(ctx context.Context, f Fault) cluster.Probes {
 	if f.Gone != "" {
 		probe(f.Name, first, f.Gone)
 	}
+	for _, m := range l.Workers {
+		probe(m.Name+" units", m, "systemctl is-active containerd; systemctl is-active kubelet")
+		probe(m.Name+" node", first, "condition node/"+m.Name+` '"True"'`)
+	}
 	for _, m := range l.Nodes {
 		probe(m.Name+" units", m, "for unit in "+strings.Join(l.Options.Layout.Services(), " ")+"; do systemctl is-active $unit; done")
 		probe(m.Name+" readyz", m, "k get --raw /readyz --server=https://"+m.IP+":6443")

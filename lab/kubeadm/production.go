@@ -2,6 +2,7 @@ package kubeadm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -80,7 +81,7 @@ systemctl --quiet enable --now service-proxy`
 // approveKubelet succeeds once the kubelet serves. kubeadm restarts it, so its first request may not be its last.
 const approveKubelet = `kubectl certificate approve \
 	$(kubectl get csr --field-selector spec.signerName=kubernetes.io/kubelet-serving -o name)
-kubectl get --raw /api/v1/nodes/cp-1/proxy/healthz`
+kubectl get --raw /api/v1/nodes/%s/proxy/healthz`
 
 // initProduction takes the place of initCluster. The rest of the customisation is in rootfs.
 func (l *Lab) initProduction(ctx context.Context, progress io.Writer) error {
@@ -101,7 +102,24 @@ func (l *Lab) initProduction(ctx context.Context, progress io.Writer) error {
 	if err := node.Run(ctx, finishProduction); err != nil {
 		return err
 	}
-	return node.Await(ctx, approveKubelet)
+	return node.Await(ctx, fmt.Sprintf(approveKubelet, node.Name))
+}
+
+// finishProductionWorkers gives each worker the Service proxy and a serving certificate.
+func (l *Lab) finishProductionWorkers(ctx context.Context) error {
+	if err := l.Nodes[0].Run(ctx, "cp -p /etc/service-proxy/kubeconfig /shared/service-proxy.conf"); err != nil {
+		return err
+	}
+	err := each(l.Workers, func(m Machine) error {
+		err := m.Run(ctx, `rm -r keepalived.yaml /etc/keepalived /etc/kubernetes/policies
+			cp -p /shared/service-proxy.conf /etc/service-proxy/kubeconfig
+			systemctl --quiet enable --now service-proxy`)
+		if err != nil {
+			return err
+		}
+		return l.Workstation.Await(ctx, fmt.Sprintf(approveKubelet, m.Name))
+	})
+	return errors.Join(err, os.Remove(l.Shared("service-proxy.conf")))
 }
 
 // installKeepalived returns the archive of an image with Debian's keepalived. It is cached apart from what every lab needs.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 )
 
-// CreateWorkload creates the Deployment default/web, of three pods per node, and waits for it.
+// CreateWorkload creates the Deployment default/web, of three pods per node for applications, and waits for it.
 func (l *Lab) CreateWorkload(ctx context.Context) error {
 	return l.Workstation.Run(ctx, fmt.Sprintf(`kubectl create deployment web --image=%s --replicas=%d --dry-run=client -o json |
-			jq '.spec.template.spec.tolerations = [{key: "node-role.kubernetes.io/control-plane"}]' | kubectl create -f -
-		kubectl rollout status deployment web --timeout=3m`, pauseImage, 3*len(l.Nodes)))
+			jq '.spec.template.spec.tolerations = %s' | kubectl create -f -
+		kubectl rollout status deployment web --timeout=3m`, pauseImage, 3*len(l.AppNodes()), l.AppTolerations()))
 }
 
 // RestartControlPlane replaces the static pods as kubeadm upgrade does: one at a time, each after the previous is ready.

@@ -34,18 +34,21 @@ rm -rf apt bin lib sbin`
 
 // Software locates what the machines run, in the lab cache.
 type Software struct {
-	release                       Release
-	condaDir, debianDir, imageDir string
-	built                         build.NodeBinaries
+	release                            Release
+	kubernetesDir, debianDir, imageDir string
+	coreDNS                            string
+	// containerd lists the programs that replace Debian's.
+	containerd []string
+	built      build.NodeBinaries
 }
 
-func (s Software) conda(program string) string { return filepath.Join(s.condaDir, program) }
-func (s Software) debian(path string) string   { return filepath.Join(s.debianDir, path) }
+func (s Software) program(name string) string { return filepath.Join(s.kubernetesDir, name) }
+func (s Software) debian(path string) string  { return filepath.Join(s.debianDir, path) }
 
 // Install downloads, builds and assembles whatever the lab cache lacks of a release.
 func Install(ctx context.Context, r Release, progress io.Writer) (s Software, err error) {
 	s.release = r
-	if s.condaDir, err = build.EnsurePrebuilt(ctx, r.Versions, progress); err != nil {
+	if err := s.installKubernetes(ctx, progress); err != nil {
 		return s, err
 	}
 	s.debianDir, err = cached("debian", debianPackages, progress, func(dir string) error {
@@ -67,6 +70,17 @@ func Install(ctx context.Context, r Release, progress io.Writer) (s Software, er
 		return nil
 	})
 	return s, err
+}
+
+func (s *Software) installKubernetes(ctx context.Context, progress io.Writer) (err error) {
+	if !s.release.isCompiled() {
+		s.kubernetesDir, err = build.EnsurePrebuilt(ctx, s.release.Versions, progress)
+		s.coreDNS = s.program("coredns")
+		return err
+	}
+	node, err := build.EnsureCompiledNode(ctx, progress)
+	s.kubernetesDir, s.coreDNS, s.containerd = node.KubernetesDir, node.CoreDNS, node.Containerd
+	return err
 }
 
 func unpack(ctx context.Context, dir string, packages ...string) error {

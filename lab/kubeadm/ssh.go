@@ -15,7 +15,7 @@ func (l *Lab) installSSH(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return each(l.Nodes, func(m Machine) error {
+	return each(l.AllNodes(), func(m Machine) error {
 		hostKey, err := m.Output(ctx, fmt.Sprintf(`rm -f /etc/ssh/ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
 			id sshd &>/dev/null || useradd --system --no-log-init --home-dir /run/sshd --shell /usr/sbin/nologin sshd
 			useradd --no-log-init --shell /bin/bash --password '*' ops

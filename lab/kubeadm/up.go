@@ -18,7 +18,7 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 	if _, err := os.Lstat(l.Dir); err == nil {
 		return nil, fmt.Errorf("%s exists: run lab kubeadm down, or set %s to a new directory", l.Dir, DirEnv)
 	}
-	if err := Preflight(ctx, l.Dir, o.Nodes); err != nil {
+	if err := Preflight(ctx, l.Dir, o.Nodes+o.Workers); err != nil {
 		return nil, err
 	}
 	s, err := Install(ctx, l.release, progress)
@@ -37,7 +37,7 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 		{"connect the machines", l.connect},
 		{"set up SSH", l.installSSH},
 		{"load the images", func(ctx context.Context) error {
-			return each(l.Nodes, func(m Machine) error { return l.provision(ctx, m, s) })
+			return each(l.AllNodes(), func(m Machine) error { return l.provision(ctx, m, s) })
 		}},
 		{"start the control plane", func(ctx context.Context) error {
 			switch {
@@ -49,6 +49,9 @@ func Up(ctx context.Context, dir string, o Options, progress io.Writer) (*Lab, e
 			return l.initCluster(ctx)
 		}},
 		{"kubeadm join", l.joinNodes},
+		{"join the workers", l.joinWorkers},
+		{"wait for the Service proxy", l.awaitServiceProxy},
+		{"install the pod network", func(ctx context.Context) error { return l.installNetworkPods(ctx, s, progress) }},
 		{"install CoreDNS", l.installDNS},
 		{"wait for the pods", l.awaitPods},
 	}
@@ -97,7 +100,7 @@ func (l *Lab) create(context.Context) error {
 // provision does what an administrator does before running kubeadm.
 func (l *Lab) provision(ctx context.Context, m Machine, s Software) error {
 	script := "mkdir -p /opt/cni /etc/cni/net.d; ln -s /usr/lib/cni /opt/cni/bin"
-	if !l.Options.NoCNI {
+	if !l.Options.NoCNI && !l.hasNetworkPods() {
 		script += "; cp 10-lab.conflist /etc/cni/net.d"
 	}
 	if l.Options.Layout == K0s {
@@ -161,25 +164,28 @@ func (l *Lab) joinNodes(ctx context.Context) error {
 		return err
 	}
 	for _, m := range l.Nodes[1:] {
-		if err := m.Run(ctx, join+"\ncp /etc/kubernetes/admin.conf .kube/config"); err != nil {
+		if err := m.Run(ctx, join+l.release.joinFlags()+"\ncp /etc/kubernetes/admin.conf .kube/config"); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// installDNS waits for the Service proxy first: a connection to the API server's Service opened earlier hangs for 30s.
+// awaitServiceProxy precedes the pods that use the API server's Service: a connection that is opened earlier hangs for 30s.
+func (l *Lab) awaitServiceProxy(ctx context.Context) error {
+	return each(l.AllNodes(), func(m Machine) error { return m.Await(ctx, "iptables-save -t nat | grep default/kubernetes") })
+}
+
 func (l *Lab) installDNS(ctx context.Context) error {
-	err := each(l.Nodes, func(m Machine) error { return m.Await(ctx, "iptables-save -t nat | grep default/kubernetes") })
-	if err != nil {
-		return err
+	var edit string
+	if !l.release.isCompiled() { // conda-forge's CoreDNS predates the cache plugin's "disable" option
+		edit = `/disable (success|denial)/d`
 	}
-	edit := `/disable (success|denial)/d`
 	if l.Options.Production {
 		edit += `; 0,/name: coredns/s//name: ` + ProductionDNS + `/` // the Deployment comes first
 	}
-	// conda-forge's CoreDNS predates the cache plugin's "disable" option. kubeadm 1.30 refuses --config here.
-	err = l.Nodes[0].Run(ctx, `kubeadm init phase addon coredns --kubernetes-version=`+l.release.Kubernetes+` --print-manifest |
+	// kubeadm 1.30 refuses --config here.
+	err := l.Nodes[0].Run(ctx, `kubeadm init phase addon coredns --kubernetes-version=`+l.release.Kubernetes+` --print-manifest |
 		sed -E '`+edit+`' | kubectl create -f -`)
 	if err != nil || l.Options.Layout.usesKubeadm() {
 		return err
@@ -191,6 +197,12 @@ func (l *Lab) awaitPods(ctx context.Context) error {
 	want := len(l.Options.Layout.StaticPods()) * len(l.Nodes)
 	if l.Options.Layout != Units {
 		want += len(l.Nodes) // kube-proxy or keepalived
+	}
+	if !l.Options.Production {
+		want += len(l.Workers) // kube-proxy
+	}
+	if l.hasNetworkPods() {
+		want += len(l.AllNodes())
 	}
 	if !l.Options.NoCNI {
 		want += 2 // CoreDNS

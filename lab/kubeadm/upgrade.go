@@ -37,7 +37,7 @@ func (l *Lab) Upgrade(ctx context.Context, line string, progress io.Writer) erro
 		return err
 	}
 	start := time.Now()
-	for _, m := range l.Nodes {
+	for _, m := range l.AllNodes() {
 		for _, stage := range Stages() {
 			fmt.Fprintf(progress, "%4.0fs %s: %s\n", time.Since(start).Seconds(), m.Name, stage)
 			err := u.Run(ctx, m, stage)
@@ -62,7 +62,7 @@ func (l *Lab) PrepareUpgrade(ctx context.Context, line string, progress io.Write
 	if err != nil {
 		return nil, err
 	}
-	err = each(l.Nodes, func(m Machine) error {
+	err = each(l.AllNodes(), func(m Machine) error {
 		if err := m.importImages(ctx, s); err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (u *Upgrade) Finish(ctx context.Context) error {
 // replacePrograms stands for the package manager. The programs that a machine boots with are mount points.
 func (m Machine) replacePrograms(ctx context.Context, s Software, names ...string) error {
 	for _, name := range names {
-		program, err := os.Open(s.conda(name))
+		program, err := os.Open(s.program(name))
 		if err != nil {
 			return err
 		}

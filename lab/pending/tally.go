@@ -100,7 +100,7 @@ func (t *Tally) Markdown(seed uint64, library []string) string {
 	p("# ktriage pending against the real scheduler")
 	p("")
 	p("Random clusters of up to 20 nodes and 50 pods, and random pods with every kind of constraint, were given to ktriage and to")
-	p("the real kube-scheduler of Kubernetes 1.37.2 behind a real API server. For each pod, the two must agree on whether it can be")
+	p("the real kube-scheduler of Kubernetes 1.38.0 behind a real API server. For each pod, the two must agree on whether it can be")
 	p("scheduled, and on the count of each reason in the scheduler's message. For a third of the unschedulable pods, the test made")
 	p("the smallest change that ktriage proposes, and asked the scheduler to place the pod.")
 	p("Made by `make differential CASES=%d` (first seed %d); the same numbers make the same clusters.", t.Judged, seed)

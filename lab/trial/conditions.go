@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/ktriage/ktriage/lab/build"
 )
 
 // A Style is how a cluster was set up.
@@ -75,7 +77,10 @@ const (
 
 // Conditions are the form in which an incident happens.
 type Conditions struct {
+	// Kubernetes is a minor version, such as 1.34.
+	Kubernetes string     `json:"kubernetes,omitempty"`
 	Nodes      int        `json:"nodes"`
+	Workers    int        `json:"workers,omitempty"`
 	Cluster    Style      `json:"cluster"`
 	AddOns     bool       `json:"addOns"`
 	Access     Access     `json:"access"`
@@ -89,8 +94,8 @@ type Conditions struct {
 }
 
 func (c Conditions) String() string {
-	text := fmt.Sprintf("nodes=%d cluster=%s addOns=%t access=%s record=%s innocent=%s background=%s",
-		c.Nodes, c.Cluster, c.AddOns, c.Access, c.Record, c.Innocent, c.Background)
+	text := fmt.Sprintf("kubernetes=%s nodes=%d workers=%d cluster=%s addOns=%t access=%s record=%s innocent=%s background=%s",
+		c.Kubernetes, c.Nodes, c.Workers, c.Cluster, c.AddOns, c.Access, c.Record, c.Innocent, c.Background)
 	if c.Owner != "" {
 		text += " owner=" + string(c.Owner)
 	}
@@ -100,9 +105,14 @@ func (c Conditions) String() string {
 	return text
 }
 
+// IsLarge reports whether the cluster has several nodes, and so needs the machine for itself.
+func (c Conditions) IsLarge() bool { return c.Nodes+c.Workers > 1 }
+
 // Choices are the conditions that make sense for a fault. An empty list allows every value.
 type Choices struct {
+	Kubernetes []string     `json:"kubernetes"`
 	Nodes      []int        `json:"nodes"`
+	Workers    []int        `json:"workers"`
 	Cluster    []Style      `json:"cluster"`
 	AddOns     []bool       `json:"addOns"`
 	Access     []Access     `json:"access"`
@@ -115,14 +125,16 @@ type Choices struct {
 
 func allChoices() Choices {
 	return Choices{
-		Nodes:    []int{1, 3},
-		Cluster:  []Style{DefaultCluster, CustomisedCluster, HardenedCluster},
-		AddOns:   []bool{false, true},
-		Access:   []Access{KubeconfigAccess, SSHAccess, NodeAccess},
-		Record:   []RecordAge{NoRecord, FreshRecord, OutdatedRecord},
-		Innocent: []Innocent{NoInnocent, InnocentFlag, InnocentObject},
-		Owner:    []Owner{NoOwner, Helm, ArgoCD, Flux, Operator},
-		Extent:   []Extent{One, Several},
+		Kubernetes: []string{build.Prebuilt.Line(), build.Default.Line()},
+		Nodes:      []int{1, 3},
+		Workers:    []int{0, 2},
+		Cluster:    []Style{DefaultCluster, CustomisedCluster, HardenedCluster},
+		AddOns:     []bool{false, true},
+		Access:     []Access{KubeconfigAccess, SSHAccess, NodeAccess},
+		Record:     []RecordAge{NoRecord, FreshRecord, OutdatedRecord},
+		Innocent:   []Innocent{NoInnocent, InnocentFlag, InnocentObject},
+		Owner:      []Owner{NoOwner, Helm, ArgoCD, Flux, Operator},
+		Extent:     []Extent{One, Several},
 	}
 }
 
@@ -130,7 +142,9 @@ func allChoices() Choices {
 func (c Choices) Validate() error {
 	all := allChoices()
 	err := errors.Join(
+		checkValues("kubernetes", c.Kubernetes, all.Kubernetes),
 		checkValues("nodes", c.Nodes, all.Nodes),
+		checkValues("workers", c.Workers, all.Workers),
 		checkValues("cluster", c.Cluster, all.Cluster),
 		checkValues("access", c.Access, all.Access),
 		checkValues("record", c.Record, all.Record),
@@ -155,10 +169,17 @@ func checkValues[T comparable](field string, values, known []T) error {
 // Draw returns the conditions of a fault with valid choices. They depend only on these, the seed and the fault's ID.
 func (c Choices) Draw(seed Seed, id string) Conditions {
 	all := allChoices()
-	nodes := Pick(seed, id+" nodes", c.sizes())
+	workers := Pick(seed, id+" workers", allowed(c.Workers, all.Workers))
+	sizes := c.sizes()
+	if workers > 0 { // five nodes overload two cores
+		sizes = sizes[:1]
+	}
+	nodes := Pick(seed, id+" nodes", sizes)
 	style := Pick(seed, id+" cluster", c.styles(nodes))
 	return Conditions{
+		Kubernetes: Pick(seed, id+" kubernetes", allowed(c.Kubernetes, all.Kubernetes)),
 		Nodes:      nodes,
+		Workers:    workers,
 		Cluster:    style,
 		AddOns:     style != HardenedCluster && Pick(seed, id+" add-ons", allowed(c.AddOns, all.AddOns)),
 		Access:     Pick(seed, id+" access", allowed(c.Access, all.Access)),
@@ -168,6 +189,21 @@ func (c Choices) Draw(seed Seed, id string) Conditions {
 		Owner:      Pick(seed, id+" owner", allowed(c.Owner, all.Owner)),
 		Extent:     Pick(seed, id+" extent", allowed(c.Extent, all.Extent)),
 	}
+}
+
+// Prefer narrows the versions and the numbers of workers to the preferred ones, where it allows any of those.
+func (c Choices) Prefer(preferred Choices) Choices {
+	all := allChoices()
+	c.Kubernetes = prefer(allowed(c.Kubernetes, all.Kubernetes), preferred.Kubernetes)
+	c.Workers = prefer(allowed(c.Workers, all.Workers), preferred.Workers)
+	return c
+}
+
+func prefer[T comparable](values, preferred []T) []T {
+	if narrowed := allowed(preferred, slices.Clone(values)); len(narrowed) > 0 {
+		return narrowed
+	}
+	return values
 }
 
 // sizes lists the allowed numbers of nodes with which an allowed style can be built.

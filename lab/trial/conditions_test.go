@@ -21,9 +21,9 @@ func TestInvalidChoices(t *testing.T) {
 
 // Committed results name their seed, so a draw must not change.
 func TestTheDrawIsFixed(t *testing.T) {
-	const want = "nodes=1 cluster=customised addOns=false access=node record=fresh innocent=object " +
+	const want = "kubernetes=1.34 nodes=1 workers=0 cluster=customised addOns=false access=node record=fresh innocent=object " +
 		"background=wrong-image+unused-claim+full-quota owner=operator extent=one"
-	if got := (Choices{}).Draw(1, "fault").String(); got != want {
+	if got := (Choices{Kubernetes: []string{"1.34"}, Workers: []int{0}}).Draw(1, "fault").String(); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -47,7 +47,7 @@ func TestEveryValueIsDrawn(t *testing.T) {
 				values[value] = true
 			}
 		}
-		if want := 2 + 3 + 2 + 3 + 3 + 3 + (9 + 1) + 5 + 2; len(values) != want {
+		if want := 2 + 2 + 2 + 3 + 2 + 3 + 3 + 3 + (9 + 1) + 5 + 2; len(values) != want {
 			t.Errorf("100 %s give %v, want %d values", name, values, want)
 		}
 	}
@@ -66,6 +66,18 @@ func TestARestrictionChangesOnlyItsCondition(t *testing.T) {
 		}
 		if c := (Choices{Cluster: []Style{HardenedCluster}}).Draw(seed, "fault"); c.Nodes != 1 {
 			t.Errorf("seed %d: got %s", seed, c)
+		}
+	}
+}
+
+func TestAPreferenceHoldsOnlyWhereAFaultAllowsIt(t *testing.T) {
+	preferred := Choices{Kubernetes: []string{"1.38"}, Workers: []int{2}}
+	for seed := range Seed(20) {
+		if c := (Choices{}).Prefer(preferred).Draw(seed, "fault"); c.Kubernetes != "1.38" || c.Workers != 2 || c.Nodes != 1 {
+			t.Errorf("got %s, want 1.38 with one control-plane node and two workers", c)
+		}
+		if c := (Choices{Kubernetes: []string{"1.34"}, Workers: []int{0}}).Prefer(preferred).Draw(seed, "fault"); c.Kubernetes != "1.34" || c.Workers != 0 {
+			t.Errorf("got %s, want 1.34 without workers", c)
 		}
 	}
 }

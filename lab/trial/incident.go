@@ -28,6 +28,9 @@ const (
 // ErrNoEffect says that a fault did not break the cluster for long enough to be diagnosed.
 var ErrNoEffect = errors.New("no probe failed both before and after doctor")
 
+// ErrBrokenScript says that a script of a fault or of a probe could not run, and so says nothing about the cluster.
+var ErrBrokenScript = errors.New("the script is broken")
+
 // A Scene is one fault under its conditions. An error of any method is the lab's, and leaves the trial without a grade.
 type Scene interface {
 	// Prepare creates a new, healthy cluster with the conditions applied. It returns what doctor says of it.
@@ -155,6 +158,9 @@ func (p *play) run(ctx context.Context) error {
 		p.failedRelease = p.NextRelease(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()
+		}
+		if errors.Is(p.failedRelease, ErrBrokenScript) {
+			return fmt.Errorf("deliver the next release: %w", p.failedRelease)
 		}
 	}
 	if len(p.harm()) == 0 || p.isCertainlyWrong() {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/ktriage/ktriage/lab/generate"
@@ -27,6 +28,16 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	flags.IntVar(&grader.Rounds, "rounds", 5, "the most repairs to paste in one trial")
 	flags.DurationVar(&grader.Wait, "wait", 2*time.Minute, "how long a cluster has to become healthy after each repair")
 	nodes := flags.Int("nodes", 0, "only the faults for which the seed draws this many nodes: 1 or 3")
+	var preferred trial.Choices
+	flags.Func("kubernetes", "use this `version`, and not the drawn one: 1.34 or 1.38", func(line string) error {
+		preferred.Kubernetes = []string{line}
+		return preferred.Validate()
+	})
+	flags.Func("workers", "use this `number` of workers where a fault allows it, and not the drawn one: 0 or 2", func(s string) error {
+		workers, err := strconv.Atoi(s)
+		preferred.Workers = []int{workers}
+		return errors.Join(err, preferred.Validate())
+	})
 	labs := flags.Int("labs", 2, "how many one-node clusters to use at once; 0 only writes the page")
 	quick := flags.Bool("quick", false, "shorten the waits before the fault and after its repair; the results are kept apart, and are no grades")
 	manual := flags.Bool("manual", false, "time each fault's undo scripts in the place of ktriage; -ktriage then only selects results for the page")
@@ -50,6 +61,9 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	all, err := generate.ReadFaults(*dir)
 	if err != nil {
 		return err
+	}
+	for i, f := range all {
+		all[i] = f.Prefer(preferred)
 	}
 	grader.List = all
 	if *nodes != 0 {
@@ -79,7 +93,7 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	results := filepath.Join(common.results, "incidents", fmt.Sprintf("%s-seed-%d", suite, grader.Seed))
+	results := filepath.Join(common.results, "incidents", fmt.Sprintf("%s-seed-%d%s", suite, grader.Seed, variantName(preferred)))
 	if *quick {
 		grader.Age = trial.DoctorTime
 		grader.Hold = 2 * trial.DoctorTime
@@ -97,16 +111,31 @@ func incidentsCommand(ctx context.Context, args []string) error {
 	return errors.Join(err, writePage(*out, trial.IncidentPage(grader.Store, grader.Seed, builds, all)))
 }
 
-// playIncidents plays those on one node first, and then those on three.
+// variantName keeps the results under chosen conditions apart from those under drawn ones.
+func variantName(preferred trial.Choices) (name string) {
+	for _, line := range preferred.Kubernetes {
+		name += "-kubernetes-" + line
+	}
+	for _, workers := range preferred.Workers {
+		name += "-workers-" + strconv.Itoa(workers)
+	}
+	return name
+}
+
+// playIncidents plays those on one node first, and then those on several.
 func playIncidents(ctx context.Context, grader generate.IncidentGrader, s trial.Selection, builds []trial.Build, labs int) error {
 	run := trial.Run[generate.Fault, trial.Outcome]{Selection: s, Store: grader.Store, Builds: builds, Retry: trial.Outcome.LacksResult, Log: os.Stdout}
 	var errs []error
-	for _, nodes := range []int{1, 3} {
+	for _, isLarge := range []bool{false, true} {
+		sites := trial.Pool(labs)
+		if isLarge {
+			sites = sites[:min(1, labs)]
+		}
 		var graders []trial.Grader[generate.Fault, trial.Outcome]
-		for _, site := range sitesFor(nodes, labs) {
+		for _, site := range sites {
 			g := grader
 			g.Site = site
-			g.List = withNodes(grader.List, grader.Seed, nodes)
+			g.List = slices.DeleteFunc(slices.Clone(grader.List), func(f generate.Fault) bool { return f.Draw(grader.Seed).IsLarge() != isLarge })
 			graders = append(graders, &g)
 		}
 		errs = append(errs, run.All(ctx, graders...))

@@ -18,13 +18,14 @@ usage: lab kubeadm COMMAND      a cluster made by kubeadm, with real kubelets an
   check [-nodes 3]              explain why this machine cannot host it, if it cannot
   install [-addons] [VERSION]   fill the cache; up does this when needed
   up [-nodes 3] [-fault NAME]   create the cluster, with $KTRIAGE_BIN on every machine
-     [-kubernetes VERSION]      1.30, 1.32, 1.33 or 1.34 (the default)
+     [-kubernetes VERSION]      1.30, 1.32, 1.33, 1.34 (the default), or 1.38, which is compiled
+     [-workers N]               with N nodes for applications, and the pod network as a DaemonSet
      [-layout NAME]             stacked (the default), etcd-unit, units, or k0s with the binary in $KTRIAGE_K0S
      [-customised]              with quoted and split flags, comments, sidecars and backup copies
      [-production]              with OIDC, audit, encryption, CIS hardening, keepalived and no kube-proxy
      [-addons]                  with metrics-server, Kueue and local-path-provisioner
   upgrade VERSION               run kubeadm upgrade on every node, and replace its kubelet
-  exec MACHINE COMMAND...       run a command on workstation, cp-1, cp-2 or cp-3
+  exec MACHINE COMMAND...       run a command on workstation, cp-N or worker-N
   job VARIANT [ARG...]          run the CronJob of deploy/kustomize/VARIANT once, with extra arguments
   fault [NAME]                  inject a fault and wait for its effect, or list the faults
   logs DIR                      save the journals, pod logs and manifests of every node
@@ -106,7 +107,8 @@ func kubeadmInstall(ctx context.Context, args []string) error {
 func kubeadmUp(ctx context.Context, command string, args []string) error {
 	flags := flag.NewFlagSet("kubeadm "+command, flag.ContinueOnError)
 	nodes := flags.Int("nodes", 1, "number of control-plane nodes: 1 or 3")
-	line := flags.String("kubernetes", "", "minor `version` of Kubernetes (default: the newest)")
+	line := flags.String("kubernetes", "", "minor `version` of Kubernetes (default: 1.34)")
+	workers := flags.Int("workers", 0, "number of worker nodes")
 	var layout kubeadm.Layout
 	flags.Var(&layout, "layout", layoutUsage)
 	customised := flags.Bool("customised", false, "give cp-1 manifests that an operator has worked on")
@@ -120,14 +122,14 @@ func kubeadmUp(ctx context.Context, command string, args []string) error {
 		return fmt.Errorf("%w: unexpected argument %q", errUsage, flags.Arg(0))
 	}
 	if command == "check" {
-		return kubeadm.Preflight(ctx, kubeadm.DefaultDir(), *nodes)
+		return kubeadm.Preflight(ctx, kubeadm.DefaultDir(), *nodes+*workers)
 	}
 	f, err := kubeadm.FindFault(*name)
 	if *name != "" && err != nil {
 		return err
 	}
 	o := kubeadm.Options{
-		Nodes: *nodes, Layout: cmp.Or(layout, f.Layout), Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Production: *production,
+		Nodes: *nodes, Workers: *workers, Layout: cmp.Or(layout, f.Layout), Kubernetes: *line, NoCNI: f.NoCNI, Customised: *customised, Production: *production,
 		AddOns: *addOns, Ktriage: os.Getenv(ktriageEnv),
 	}
 	lab, err := kubeadm.Up(ctx, kubeadm.DefaultDir(), o, os.Stderr)

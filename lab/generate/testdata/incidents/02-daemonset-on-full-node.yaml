@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/#how
 nodes: 3
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [3]
   background: [pending-pod, wrong-image, crashing-application, unused-claim, full-quota, dead-webhook, repaired-fault]
 run:
@@ -12,10 +13,11 @@ run:
     script: |
       kubectl create namespace team
       kubectl label namespace team pod-security.kubernetes.io/enforce=privileged
+      read -r full others <<<$APP_NODES
       millicores() { awk '{ print ($1 ~ /m$/ ? $1 + 0 : $1 * 1000) }'; }
-      all=$(kubectl get node cp-2 -o jsonpath='{.status.allocatable.cpu}' | millicores)
-      used=$(kubectl describe node cp-2 | awk '$1 == "cpu" { print $2 }' | millicores)
-      kubectl cordon cp-1 cp-3
+      all=$(kubectl get node $full -o jsonpath='{.status.allocatable.cpu}' | millicores)
+      used=$(kubectl describe node $full | awk '$1 == "cpu" { print $2 }' | millicores)
+      kubectl cordon $others
       kubectl apply -f - <<END
       apiVersion: apps/v1
       kind: Deployment
@@ -26,14 +28,14 @@ run:
         template:
           metadata: {labels: {app: billing}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1
                 resources: {requests: {cpu: $(((all - used - 30) / 3))m}}
       END
       kubectl -n team rollout status deployment/billing --timeout=90s
-      kubectl uncordon cp-1 cp-3
+      kubectl uncordon $others
       kubectl apply -f - <<END
       apiVersion: apps/v1
       kind: DaemonSet
@@ -43,7 +45,7 @@ run:
         template:
           metadata: {labels: {app: log-agent}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1
@@ -57,5 +59,5 @@ works:
 undo:
   - node: workstation
     script: |
-      pod=$(kubectl -n team get pods -l app=billing --field-selector spec.nodeName=cp-2 -o name | head -1)
+      pod=$(kubectl -n team get pods -l app=billing --field-selector spec.nodeName=${APP_NODES%% *} -o name | head -1)
       kubectl -n team delete $pod --wait=false

@@ -5,13 +5,14 @@ source: https://kubernetes.io/docs/tasks/configure-pod-container/assign-pods-nod
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation
     script: |
       kubectl create namespace team
       kubectl label namespace team pod-security.kubernetes.io/enforce=privileged
-      kubectl label node cp-1 disktype=ssd
+      kubectl label node ${APP_NODES%% *} disktype=ssd
       kubectl apply -f - <<END
       apiVersion: apps/v1
       kind: Deployment
@@ -22,14 +23,14 @@ run:
         template:
           metadata: {labels: {app: search}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             nodeSelector: {disktype: ssd}
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1
       END
       kubectl -n team rollout status deployment/search --timeout=90s
-      kubectl label node cp-1 disktype-
+      kubectl label node ${APP_NODES%% *} disktype-
       kubectl -n team scale deployment/search --replicas=2
 works:
   - node: workstation
@@ -38,4 +39,4 @@ works:
 undo:
   - node: workstation
     script: |
-      kubectl label node cp-1 disktype=ssd
+      kubectl label node ${APP_NODES%% *} disktype=ssd

@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/tasks/administer-cluster/safely-drain-node/
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation

@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/concepts/storage/persistent-volumes/#class-1
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   addOns: [true]
   cluster: [default, customised]
@@ -29,7 +30,7 @@ run:
         template:
           metadata: {labels: {app: db}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
             containers:
               - name: app

@@ -6,6 +6,7 @@ source: https://github.com/rancher/local-path-provisioner#configuration
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default, customised]
   addOns: [true]
 run:
@@ -24,7 +25,7 @@ run:
         template:
           metadata: {labels: {app: ledger}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane}]
+            tolerations: $TOLERATIONS
             containers: [{name: main, image: "registry.k8s.io/pause:3.10.1", volumeMounts: [{name: data, mountPath: /data}]}]
         volumeClaimTemplates:
           - metadata: {name: data}

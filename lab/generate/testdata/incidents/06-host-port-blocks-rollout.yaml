@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#ma
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   background: [pending-pod, wrong-image, crashing-application, unused-claim, full-quota, dead-webhook, repaired-fault]
 run:
@@ -17,13 +18,13 @@ run:
       kind: Deployment
       metadata: {name: ingress, namespace: team}
       spec:
-        replicas: $(kubectl get nodes -o name | wc -l)
+        replicas: $(wc -w <<<$APP_NODES)
         strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
         selector: {matchLabels: {app: ingress}}
         template:
           metadata: {labels: {app: ingress}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1

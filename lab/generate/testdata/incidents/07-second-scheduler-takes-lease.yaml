@@ -6,6 +6,7 @@ source: https://kubernetes.io/docs/tasks/extend-kubernetes/configure-multiple-sc
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   cluster: [default]
 run:
@@ -29,7 +30,7 @@ run:
         template:
           metadata: {labels: {app: batch-scheduler}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             volumes: [{name: config, configMap: {name: batch-scheduler}}]
             containers:
               - name: app

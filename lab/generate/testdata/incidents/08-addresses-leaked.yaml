@@ -5,16 +5,17 @@ source: https://www.cni.dev/plugins/current/ipam/host-local/
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   cluster: [default]
 run:
-  - node: all
+  - node: apps
     script: |
       cd /var/lib/cni/networks/lab
       net=$(jq -r '.plugins[0].ipam.subnet' /etc/cni/net.d/10-lab.conflist)
       for i in $(seq 2 254); do ip=${net%.*}.$i; [ -e $ip ] || { printf '%s\r\neth0' dead$(openssl rand -hex 30) >$ip; }; done
 undo:
-  - node: all
+  - node: apps
     script: |
       # A sandbox that is still starting has an address before the runtime lists it.
       crictl pods -q >/root/sandboxes

@@ -5,13 +5,14 @@ source: https://docs.cilium.io/en/stable/network/kubernetes/configuration/
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
-  - node: all
+  - node: apps
     script: |
       echo '{"cniVersion": "0.3.1", "name": "cilium", "plugins": [{"type": "cilium-cni"}]}' > /etc/cni/net.d/05-cilium.conflist
 undo:
-  - node: all
+  - node: apps
     script: |
       mv /etc/cni/net.d/05-cilium.conflist /root/
   - node: workstation

@@ -6,6 +6,7 @@ source: https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: cp-1

@@ -6,6 +6,7 @@ source: https://github.com/etcd-io/etcd/issues/3068
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1]
   access: [ssh, node]
 run:

@@ -5,6 +5,7 @@ source: https://etcd.io/docs/v3.6/tuning/#disk
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1]
   cluster: [default, customised]
 run:
@@ -22,6 +23,7 @@ run:
             restartPolicy: OnFailure
             terminationGracePeriodSeconds: 1
             tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            nodeSelector: {node-role.kubernetes.io/control-plane: ''}
             volumes:
               - {name: usr, hostPath: {path: /usr}}
               - {name: lib, hostPath: {path: /usr/lib}}

@@ -5,6 +5,7 @@ source: https://etcd.io/docs/v3.6/tuning/#network
 nodes: 3
 repairable: false
 conditions:
+  workers: [0, 2]
   nodes: [3]
 run:
   - node: all

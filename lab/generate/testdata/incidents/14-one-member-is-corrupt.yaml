@@ -5,6 +5,7 @@ source: https://github.com/etcd-io/etcd/issues/17772
 nodes: 3
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [3]
   access: [ssh, node]
 run:

@@ -6,6 +6,7 @@ source: https://etcd.io/docs/v3.6/op-guide/failures/#majority-failure
 nodes: 3
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [3]
   access: [kubeconfig, ssh]
 run:

@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/reference/command-line-tools-reference/kube-c
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   cluster: [default, hardened]
 run:

@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/setup/best-practices/certificates/
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   cluster: [default]
 run:

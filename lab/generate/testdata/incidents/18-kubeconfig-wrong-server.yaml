@@ -5,6 +5,7 @@ source: https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.m
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: all

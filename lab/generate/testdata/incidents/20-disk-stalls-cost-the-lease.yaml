@@ -6,6 +6,7 @@ source: https://etcd.io/docs/v3.6/tuning/#disk
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1]
 run:
   - node: cp-1

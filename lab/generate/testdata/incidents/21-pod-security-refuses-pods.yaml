@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standar
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation
@@ -24,7 +25,7 @@ run:
         template:
           metadata: {labels: {app: $name}}
           spec:
-            tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+            tolerations: $TOLERATIONS
             containers:
               - name: app
                 image: registry.k8s.io/pause:3.10.1

@@ -5,6 +5,7 @@ source: https://github.com/kubernetes/kubernetes/issues/60807
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation

@@ -6,6 +6,7 @@ source: https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/cust
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation

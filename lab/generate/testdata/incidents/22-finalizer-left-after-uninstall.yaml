@@ -5,6 +5,7 @@ source: https://kubernetes.io/blog/2021/05/14/using-finalizers-to-control-deleti
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
 run:
   - node: workstation

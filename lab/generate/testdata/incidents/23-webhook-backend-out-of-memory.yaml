@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/tasks/configure-pod-container/assign-memory-r
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default, customised]
   addOns: [true]
 run:

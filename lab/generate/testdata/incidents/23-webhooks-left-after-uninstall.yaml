@@ -5,6 +5,7 @@ source: https://kubernetes.io/docs/concepts/cluster-administration/admission-web
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default, customised]
   addOns: [true]
 run:

@@ -5,6 +5,7 @@ source: https://helm.sh/docs/chart_template_guide/function_list/#gensignedcert
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default, customised]
   addOns: [true]
 run:

@@ -6,6 +6,7 @@ source: https://kueue.sigs.k8s.io/docs/tasks/manage/productization/cert_manager/
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default, customised]
   addOns: [true]
 run:

@@ -6,6 +6,7 @@ source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reco
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   cluster: [default]
   access: [ssh, node]
 run:

@@ -6,6 +6,7 @@ source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-cert
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   cluster: [default, customised]
   access: [ssh, node]

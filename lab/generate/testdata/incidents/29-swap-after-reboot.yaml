@@ -6,16 +6,17 @@ source: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/in
 nodes: 1
 repairable: true
 conditions:
+  workers: [0, 2]
   nodes: [1, 3]
   access: [kubeconfig, ssh, node]
 run:
-  - node: cp-1
+  - node: app-1
     script: |
       printf 'Filename\tType\tSize\tUsed\tPriority\n/swap.img\tfile\t2097148\t0\t-2\n' >/run/swaps
       mount --bind /run/swaps /proc/swaps
       systemctl restart kubelet || true
 undo:
-  - node: cp-1
+  - node: app-1
     script: |
       # This stands for swapoff -a, and for removing the entry from /etc/fstab.
       umount /proc/swaps

@@ -51,7 +51,12 @@ controllerManager:
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
+{{- if .Compiled}}
+cgroupDriver: systemd
+failCgroupV1: false
+{{- else}}
 cgroupDriver: cgroupfs
+{{- end}}
 oomScoreAdj: 0
 maxOpenFiles: {{.MaxOpenFiles}}
 # There is no registry to pull a collected image from.
@@ -73,3 +78,10 @@ kind: KubeProxyConfiguration
 oomScoreAdj: 0
 # nf_conntrack_max is global to the kernel.
 conntrack: {maxPerCore: 0}
+{{- if .Compiled}}
+---
+apiVersion: kubeadm.k8s.io/{{.ConfigAPI}}
+kind: InitConfiguration
+# The host has cgroup v1.
+nodeRegistration: {ignorePreflightErrors: [SystemVerification]}
+{{- end}}

@@ -8,7 +8,12 @@ containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
 tlsCertFile: /var/lib/kubelet/kubelet.crt
 tlsPrivateKeyFile: /var/lib/kubelet/kubelet.key
 # The rest is for the lab's host, as in kubeadm.yaml.
+{{- if .Compiled}}
+cgroupDriver: systemd
+failCgroupV1: false
+{{- else}}
 cgroupDriver: cgroupfs
+{{- end}}
 oomScoreAdj: 0
 maxOpenFiles: {{.MaxOpenFiles}}
 imageGCHighThresholdPercent: 100
