@@ -72,8 +72,14 @@ func (s Software) addLibraries(ctx context.Context, i image) {
 	i.files[loader] = loader // position-independent binaries need it even if ldd calls them static
 }
 
+// importImages gives a worker the scheduler's image too, which faults run as a second scheduler.
 func (m Machine) importImages(ctx context.Context, s Software) error {
-	return m.importArchives(ctx, archivePaths(s.imageDir, s.images()))
+	images := slices.DeleteFunc(s.images(), func(i image) bool {
+		return m.isWorker && slices.ContainsFunc([]string{"/etcd:", "/kube-apiserver:", "/kube-controller-manager:"}, func(name string) bool {
+			return strings.Contains(i.name, name)
+		})
+	})
+	return m.importArchives(ctx, archivePaths(s.imageDir, images))
 }
 
 func archivePaths(dir string, images []image) []string {

@@ -92,7 +92,7 @@ func newLab(dir string, o Options) (*Lab, error) {
 	}
 	for i := range o.Workers {
 		name := fmt.Sprintf("worker-%d", i+1)
-		l.Workers = append(l.Workers, Machine{Name: name, IP: fmt.Sprintf("10.88.0.%d", 31+i), dir: filepath.Join(dir, name)})
+		l.Workers = append(l.Workers, Machine{Name: name, IP: fmt.Sprintf("10.88.0.%d", 31+i), isWorker: true, dir: filepath.Join(dir, name)})
 	}
 	return l, nil
 }

@@ -31,8 +31,9 @@ type Machine struct {
 	Name string
 	IP   string
 	// PodCIDR is used only in a lab without workers.
-	PodCIDR string
-	dir     string
+	PodCIDR  string
+	isWorker bool
+	dir      string
 }
 
 func (m Machine) path(name string) string { return filepath.Join(m.dir, name) }

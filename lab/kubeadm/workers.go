@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 )
@@ -45,17 +46,21 @@ func (o Options) checkWorkers() error {
 	return nil
 }
 
+// writeDiscoveryFile makes a kubeconfig with a bootstrap token. Discovery by token alone needs anonymous requests, which a production lab refuses.
+const writeDiscoveryFile = `token=$(kubeadm token create)
+kubectl config view --raw --minify -o json | jq --arg token $token '.users[0].user = {token: $token}' >/shared/discovery.json`
+
 // joinWorkers leaves no file on a worker that only a control-plane node has.
 func (l *Lab) joinWorkers(ctx context.Context) error {
 	if len(l.Workers) == 0 {
 		return nil
 	}
-	join, err := l.Nodes[0].Output(ctx, "kubeadm token create --print-join-command")
-	if err != nil {
+	if err := l.Nodes[0].Run(ctx, writeDiscoveryFile); err != nil {
 		return err
 	}
-	err = each(l.Workers, func(m Machine) error {
-		return m.Run(ctx, "rm kubeadm.yaml 10-lab.conflist; "+join+l.release.joinFlags())
+	defer os.Remove(l.Shared("discovery.json"))
+	err := each(l.Workers, func(m Machine) error {
+		return m.Run(ctx, "rm kubeadm.yaml 10-lab.conflist; kubeadm join --discovery-file /shared/discovery.json"+l.release.joinFlags())
 	})
 	if err != nil || !l.Options.Production {
 		return err

@@ -16,6 +16,8 @@ import (
 
 var (
 	quietNodes = flag.Int("quiet-nodes", affordableNodes(), "how many control-plane nodes TestQuiet starts")
+	kubernetes = flag.String("kubernetes", "", "the minor `version` that TestQuiet runs")
+	workers    = flag.Int("workers", 0, "how many workers TestQuiet starts")
 	quietFor   = flag.Duration("quiet-for", 30*time.Minute, "how long TestQuiet observes the cluster")
 	restart    = flag.Bool("restart", false, "in TestQuiet, also restart the control plane's static pods one by one")
 )
@@ -33,7 +35,7 @@ func affordableNodes() int {
 // report a problem, whether current or ended. The durations of the runs and the cost of watch are only logged.
 func TestQuiet(t *testing.T) {
 	long(t)
-	ctx, lab := t.Context(), up(t, kubeadm.Options{Nodes: *quietNodes})
+	ctx, lab := t.Context(), up(t, kubeadm.Options{Nodes: *quietNodes, Workers: *workers, Kubernetes: *kubernetes})
 	must(t, lab.Deploy(ctx, "base"))
 	must(t, lab.CreateWorkload(ctx))
 	watches := watchAll(t, lab)
