@@ -19,6 +19,9 @@ const (
 	KubeletConfig Kind = "kubelet-config" // a KubeletConfiguration
 )
 
+// MaxBatch is the most workers that a plan edits at once.
+const MaxBatch = 10
+
 // A File is an edit of the same file on each of the nodes that it is run on.
 type File struct {
 	Kind Kind

@@ -3,6 +3,9 @@ package fix
 import (
 	"context"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/prober"
 	"github.com/ktriage/ktriage/remediate/exercise"
@@ -10,11 +13,26 @@ import (
 
 // Canary returns the function that tries the cluster's functions after a plan. It runs some stages of doctor --probe.
 // It is nil without a kubeconfig.
-func (x *Fixer) Canary(options prober.Options) func(context.Context, []canary.Stage, string) canary.Result {
+func (x *Fixer) Canary(options prober.Options) canary.Runner {
 	if restConfig(&x.Source.Kube) == nil {
 		return nil
 	}
 	return func(ctx context.Context, stages []canary.Stage, node string) canary.Result {
 		return exercise.Canary(options, x.Source.Kube.ToRESTConfig, stages, node).Run(ctx)
+	}
+}
+
+// testPodStarter returns what starts the test pod of an edit on a worker. It is nil without a kubeconfig for the node's cluster.
+func (x *Fixer) testPodStarter() canary.Runner {
+	switch {
+	case x.nearEnd != nil:
+		return x.nearEnd.StartTestPod
+	case x.api == nil:
+		return nil
+	}
+	api := x.api // the kubeconfig's context may be switched during the edit
+	return func(ctx context.Context, stages []canary.Stage, node string) canary.Result {
+		options := prober.Options{Namespace: metav1.NamespaceDefault}
+		return exercise.Canary(options, func() (*rest.Config, error) { return api.Config(), nil }, stages, node).Run(ctx)
 	}
 }

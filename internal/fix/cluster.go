@@ -71,6 +71,9 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 	} else if conf := restConfig(&x.Source.Kube); conf != nil && x.Gate.API(conf).Trusted().Is(node.Identity) {
 		x.api = x.Gate.API(conf)
 	}
+	if node.IsWorker && x.nearEnd != nil {
+		x.nearEnd.Worker()
+	}
 	found := node.Identity
 	if x.Wanted.HasUID() {
 		found = found.With(x.api.Identify(ctx))

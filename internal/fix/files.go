@@ -104,5 +104,6 @@ func (x *Fixer) editedNode() *fileedit.Node {
 	n.Passing = x.Passing
 	n.Brief = x.Brief
 	n.HasSuccessor = x.HasSuccessor
+	n.StartTestPod = x.testPodStarter()
 	return n
 }

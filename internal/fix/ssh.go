@@ -77,6 +77,8 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 	}
 	remote.Args = args
 	remote.Brief = x.Brief
+	remote.MayBatch = x.isStep()
+	remote.StartTestPod = x.testPodStarter()
 	remote.Operator = x.operator()
 	remote.OnUnverified = x.step.OnUnverified
 	remote.OnOutage = x.step.OnOutage

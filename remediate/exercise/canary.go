@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/prober"
 )
@@ -44,9 +43,14 @@ func (s *Session) runCanary(ctx context.Context, t Target, stages []canary.Stage
 			p.Resolve = t.resolveService
 		}
 	}
-	result := p.Run(ctx)
+	var result canary.Result
+	if _, err := config(); err != nil && node != "" && t.StartTestPod != nil {
+		result = t.StartTestPod(ctx, stages, node)
+	} else {
+		result = p.Run(ctx)
+	}
 	if result.Left != "" && s.Note != nil {
-		s.Note("objects with the label %s may remain in namespace %s, until the next edit or probe: %s", collectors.CanaryLabel, result.Namespace, result.Left)
+		s.Note("%s", result.LeftNote())
 	}
 	return result
 }

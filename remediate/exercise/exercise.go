@@ -13,7 +13,8 @@
 //     instance did the work. Some settings of the former add start-pods, endpoints, services and running-pods.
 //   - the kubelet: node-ready, running-pods and pod-logs. Some settings add start-pods and dns.
 //
-// They use the node's kubeconfigs, including admin.conf. After an edit of the API server or etcd, they bypass the load
+// They use the node's kubeconfigs, including admin.conf. A worker has none, so its test pod is started with the
+// operator's kubeconfig. After an edit of the API server or etcd, they bypass the load
 // balancer. The exercise write stores an object as large as the Node or its largest pod.
 package exercise
 

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/kubeapi"
 )
 
@@ -30,6 +31,8 @@ type Target struct {
 	Hostname string // which starts the holder identity of a leader Lease
 	// Kubeconfig returns an error of [Unavailable] if the node lacks the identity.
 	Kubeconfig func(Identity) (*rest.Config, error)
+	// StartTestPod, if set, runs the canary on a node that lacks the identity [Admin], as a worker does.
+	StartTestPod canary.Runner
 	// APIServer, if set, is dialled in the place of each kubeconfig's server, which may be a load balancer.
 	APIServer string
 	// Advertised is the host and port that the API server publishes for pods, if a flag gives it.

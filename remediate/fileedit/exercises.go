@@ -215,10 +215,11 @@ func (e *Edit) api(ctx context.Context) exercise.Target {
 	n := e.node
 	sandboxes, _ := n.sandboxes(ctx) // the host name is the default
 	return exercise.Target{
-		Node:       n.nodeName(sandboxes),
-		Hostname:   n.found.Name,
-		Kubeconfig: n.identity,
-		PodTokens:  e.podTokens,
+		Node:         n.nodeName(sandboxes),
+		Hostname:     n.found.Name,
+		Kubeconfig:   n.identity,
+		StartTestPod: n.StartTestPod,
+		PodTokens:    e.podTokens,
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/collectors/live/machine"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/edit/content"
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 	"github.com/ktriage/ktriage/internal/kube/distro"
@@ -38,6 +39,8 @@ type Node struct {
 	Brief bool
 	// HasSuccessor says that another node gets the same edit next.
 	HasSuccessor bool
+	// StartTestPod is that of [exercise.Target].
+	StartTestPod canary.Runner
 
 	root                   etcdnode.Root
 	found                  host.Node

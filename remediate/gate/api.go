@@ -121,3 +121,6 @@ func identityOf(bundle []*x509.Certificate) (id clusterid.Identity) {
 	}
 	return id
 }
+
+// Config returns a copy of the connection's settings.
+func (a *API) Config() *rest.Config { return rest.CopyConfig(a.conf) }

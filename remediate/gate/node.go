@@ -24,6 +24,8 @@ type Node struct {
 	Admin *rest.Config
 	// RunsOnlyEtcd says that the machine is a member of an external etcd. Only its data identifies a Kubernetes cluster.
 	RunsOnlyEtcd bool
+	// IsWorker says that the machine has no part of a control plane, running or not.
+	IsWorker bool
 
 	root  string
 	found host.Node
@@ -38,7 +40,7 @@ var kubeletKubeconfigs = []string{
 // ReadNode reads the machine whose root directory is mounted at root, or this machine if root is empty.
 func ReadNode(root string) Node {
 	found, _ := machine.Describe(machine.Config{Root: root})
-	n := Node{Name: found.Name, root: root, found: found}
+	n := Node{Name: found.Name, IsWorker: !found.IsControlPlane() && !found.HasEtcd(), root: root, found: found}
 	addCA := func(file string) {
 		bundle, _ := cert.CertsFromFile(filepath.Join(root, file)) // most of these files are another distribution's
 		n.Identity = n.Identity.With(identityOf(bundle))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -41,7 +42,11 @@ type Command struct {
 	// MayRunTogether edits all hosts at once, if the edit is a [txn.Rescue] on each. The far ends must ask their question.
 	// It is for nodes that cannot recover without each other.
 	MayRunTogether bool
-	// Admit, if set, is called before each node. Its error stops the rollout.
+	// MayBatch edits several workers at once, after the edit is proved on one. The far ends must ask their question.
+	MayBatch bool
+	// StartTestPod, if set, runs the canary for a node that cannot create pods.
+	StartTestPod canary.Runner
+	// Admit, if set, is called before each node or batch. Its error stops the rollout.
 	Admit func(context.Context) error
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.
 	OnUnverified func()

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/remediate/txn"
@@ -15,13 +16,16 @@ import (
 
 // A relay shows what a node says, and asks its questions.
 type relay struct {
-	console  console.Console
-	operator txn.Operator
-	host     string
+	console      console.Console
+	operator     txn.Operator
+	host         string
+	startTestPod canary.Runner
 
 	preview txn.Shown
 	// These are what the node has said about its edit.
-	isVerified, wasDown bool
+	isVerified, wasDown, isWorker bool
+	// latestPod is how the start of its latest test pod has ended, if the near end has made that.
+	latestPod canary.Outcome
 }
 
 // run returns at the end of the node's output. When the operator is gone, it makes the node restore.
@@ -49,6 +53,10 @@ func (r *relay) handle(ctx context.Context, line string, stdin io.Writer) (err e
 			answer = "yes"
 		}
 		_, err = fmt.Fprintln(stdin, answer)
+	case strings.HasPrefix(line, testPod):
+		err = r.answerPodRequest(ctx, line[len(testPod):], stdin)
+	case line == worker:
+		r.isWorker = true
 	case line == verified:
 		r.isVerified = true
 	case line == outage:

@@ -19,7 +19,7 @@ import (
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
 // Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
-const PeerFlag = "ssh-changed-host"
+const PeerFlag = "ssh-edited-host"
 
 // BriefFlag gives the far end [txn.Runner.Brief].
 const BriefFlag = "ssh-brief"
@@ -47,6 +47,10 @@ const (
 	question = "? "
 	// decision precedes the question of [txn.Operator.Decide].
 	decision = "?? "
+	// testPod precedes the JSON of a [podRequest].
+	testPod = "?pod "
+	// worker is a whole line. It says that the node runs no part of the control plane.
+	worker = "! worker"
 	// verified is a whole line.
 	verified = "! verified"
 	// outage is a whole line. It says that what the node edits did not work before the edit.
@@ -84,6 +88,9 @@ func (t *tagged) Write(b []byte) (int, error) {
 type NearEnd struct {
 	out    io.Writer
 	answer <-chan string
+	// asking is held during a request for a test pod, and guards podRequests.
+	asking      sync.Mutex
+	podRequests int
 }
 
 // Show implements [txn.Operator].
@@ -124,13 +131,19 @@ func (n *NearEnd) ask(ctx context.Context, line string) bool {
 // Verified says that the node has no unverified change, which lets the rollout go on.
 func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }
 
+// Worker says that the node runs no part of the control plane, so that it may be edited beside others.
+func (n *NearEnd) Worker() { fmt.Fprintln(n.out, worker) }
+
 // Outage says that what the node edits did not work before the edit.
 func (n *NearEnd) Outage() { fmt.Fprintln(n.out, outage) }
+
+// maxLateAnswers is far more than the test pods of one edit that can time out.
+const maxLateAnswers = 16
 
 // Serve makes a console the far end's. The context ends with its standard input.
 func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, 1)
+	in, out, answer := bufio.NewScanner(c.Stdin), c.Stdout, make(chan string, maxLateAnswers)
 	c.Stdout, c.Stderr = &tagged{to: out, tag: output}, &tagged{to: out, tag: note}
 	c.PassingTo = &tagged{to: out, tag: passing}
 	go func() { // ends with the input, or the program
@@ -142,5 +155,5 @@ func Serve(ctx context.Context, c *console.Console) (context.Context, *NearEnd) 
 		}
 		cancel(errors.New("the ssh session ended"))
 	}()
-	return ctx, &NearEnd{out, answer}
+	return ctx, &NearEnd{out: out, answer: answer}
 }

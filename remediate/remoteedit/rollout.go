@@ -10,8 +10,11 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -30,9 +33,13 @@ type rollout struct {
 	done, skipped, unverified []string
 	hasWorkingNode            bool
 	seen                      outputs
+	// provedWorkers counts those on which the edit was seen to work. goesAlone has the hosts that have left a batch.
+	provedWorkers int
+	goesAlone     map[int]bool
 }
 
-// Run runs a command on each host in turn, and stops at the first that fails. [Command.MayRunTogether] is the exception.
+// Run runs a command on each host in turn, and stops at the first that fails. [Command.MayRunTogether] and
+// [Command.MayBatch] are the exceptions.
 // After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
 	self, _ := os.Executable() // a node that needs it reports the error
@@ -47,7 +54,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 }
 
 func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
-	r.seen = outputs{}
+	r.seen, r.goesAlone = outputs{}, map[int]bool{}
 	if r.readOnly && r.Brief { // a plan shows nothing before it has all previews
 		r.sessions = runAtOnce(r.sessions)
 	}
@@ -62,47 +69,95 @@ func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 	case err != nil:
 		return err
 	case len(r.done) == 0:
-		return fmt.Errorf("%w on %s", ErrNothingToDo, strings.Join(r.hosts, ", "))
+		return fmt.Errorf("%w on %s", ErrNothingToDo, abridged(r.hosts))
 	}
 	if !r.hasWorkingNode && r.OnOutage != nil {
 		r.OnOutage()
 	}
 	if len(r.hosts) > 1 && !r.readOnly && (!r.Brief || len(r.skipped) > 0) {
-		fmt.Fprintf(r.console.Stdout, "done: %s%s%s\n", strings.Join(r.done, ", "), list("not verified", r.unverified), list("skipped", r.skipped))
+		fmt.Fprintf(r.console.Stdout, "done: %s%s%s\n", abridged(r.done), list("not verified", r.unverified), list("skipped", r.skipped))
 	}
 	return nil
 }
 
 func (r *rollout) runInTurn(ctx context.Context, policy Policy) error {
-	for i, host := range r.hosts {
+	for left := r.allHosts(); len(left) > 0; {
 		if err := r.admit(ctx); err != nil && len(r.done) > 0 && !r.readOnly {
-			return txn.Failed(fmt.Errorf("%w%s%s", err, list("done", r.done), list("not tried", r.hosts[i:])))
+			return r.stop(err, false, r.names(left))
 		} else if err != nil {
 			return err
 		}
-		if !r.Brief {
-			fmt.Fprintln(r.console.Stdout, HostHeading+host)
+		var visits []*visit
+		if batch := r.nextBatch(left); len(batch) == 1 {
+			visits, left = []*visit{r.editAlone(ctx, batch[0])}, left[1:]
+		} else {
+			r.console.Passing("%d of %d nodes are done", len(r.hosts)-len(left), len(r.hosts))
+			edited, others, err := r.editBatch(ctx, batch)
+			if visits, left = edited, slices.Concat(others, left[len(batch):]); err != nil {
+				return r.stop(err, false, r.names(left))
+			}
 		}
-		v := &visit{relay: relay{console: r.console, operator: r.Operator, host: host}}
-		if r.Brief && len(r.hosts) > 1 {
-			v.console.Stdout = &v.printed
+		if err := r.recordAll(visits, left); err != nil {
+			return err
 		}
-		v.connect(ctx, r.sessions[i])
-		rest := r.hosts[i+1:]
-		if err := r.record(v); err != nil {
-			return r.stop(err, v.mayHaveChanged(), rest)
+		if err := r.mayGoOn(ctx, policy, visits, left); err != nil {
+			return r.stop(err, slices.ContainsFunc(visits, (*visit).mayHaveChanged), r.names(left))
 		}
-		if v.isVerified || r.readOnly || len(rest) == 0 {
-			continue
-		}
-		if (v.wasDown && r.isDownOn(ctx, i+1)) || policy.allows(ctx, r.Operator, host, rest[0]) {
-			continue
-		}
-		err := usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
-			"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(rest, ","))
-		return r.stop(err, v.mayHaveChanged(), rest)
 	}
 	return nil
+}
+
+func (r *rollout) editAlone(ctx context.Context, host int) *visit {
+	v := r.newVisit(host)
+	if !r.Brief {
+		fmt.Fprintln(r.console.Stdout, HostHeading+v.host)
+	}
+	if r.Brief && len(r.hosts) > 1 {
+		v.console.Stdout = &v.printed
+	}
+	v.connect(ctx, r.sessions[host])
+	return v
+}
+
+// mayGoOn returns why the rollout must not go from some visits to the hosts that are left. It goes from broken nodes to
+// other broken ones without a question, unless a test pod has shown that the edit does not help.
+func (r *rollout) mayGoOn(ctx context.Context, policy Policy, visits []*visit, left []int) error {
+	unverified := slices.DeleteFunc(slices.Clone(visits), func(v *visit) bool { return v.isVerified })
+	if len(unverified) == 0 || r.readOnly || len(left) == 0 {
+		return nil
+	}
+	next := r.nextBatch(left)
+	doubt := slices.IndexFunc(unverified, func(v *visit) bool { return !v.wasDown || v.latestPod == canary.Failed })
+	host := unverified[max(0, doubt)].host
+	if (doubt < 0 && r.areDown(ctx, next)) || policy.allows(ctx, r.Operator, host, abridged(r.names(next))) {
+		return nil
+	}
+	return usererr.Hint(fmt.Errorf("the rollout stopped, because the change is not verified on %s", host),
+		"check what was not verified, then repeat the command with --continue-unverified and only --ssh="+strings.Join(r.names(left), ","))
+}
+
+func (r *rollout) allHosts() (indexes []int) {
+	for i := range r.hosts {
+		indexes = append(indexes, i)
+	}
+	return indexes
+}
+
+func (r *rollout) names(indexes []int) (hosts []string) {
+	for _, i := range indexes {
+		hosts = append(hosts, r.hosts[i])
+	}
+	return hosts
+}
+
+func (r *rollout) areDown(ctx context.Context, hosts []int) bool {
+	isDown := make([]bool, len(hosts))
+	var asking sync.WaitGroup
+	for i, host := range hosts {
+		asking.Go(func() { isDown[i] = r.isDownOn(ctx, host) })
+	}
+	asking.Wait()
+	return !slices.Contains(isDown, false)
 }
 
 // isDownOn makes a silent dry run, to find out whether what the command edits is broken on a host.
@@ -123,6 +178,10 @@ type visit struct {
 	gap        *collectors.Gap
 }
 
+func (r *rollout) newVisit(host int) *visit {
+	return &visit{relay: relay{console: r.console, operator: r.Operator, host: r.hosts[host], startTestPod: r.StartTestPod}}
+}
+
 func (v *visit) connect(ctx context.Context, start session) {
 	v.exit, v.gap = start(func(stdin io.WriteCloser, stdout io.Reader) error {
 		v.hasStarted = true
@@ -138,6 +197,24 @@ func (v *visit) wasRefused() bool { return v.exit.Code == exitRefused || v.exit.
 
 func (v *visit) mayHaveChanged() bool {
 	return v.isUnknown() || (v.gap == nil && v.exit.Code != ExitNothing && !v.wasRefused())
+}
+
+// recordAll records some visits, and stops the rollout if one has failed.
+func (r *rollout) recordAll(visits []*visit, left []int) error {
+	var failures error
+	mayHaveChanged := false
+	for _, v := range visits {
+		if err := r.record(v); err != nil && failures == nil {
+			failures = err // it keeps its hint
+		} else if err != nil {
+			failures = errors.Join(failures, err)
+		}
+		mayHaveChanged = mayHaveChanged || v.mayHaveChanged()
+	}
+	if failures != nil {
+		return r.stop(failures, mayHaveChanged, r.names(left))
+	}
+	return nil
 }
 
 // record prints what a host has said, and adds the host to the rollout's lists. It returns an error if the host has failed.
@@ -159,6 +236,9 @@ func (r *rollout) record(v *visit) error {
 		r.skipped = append(r.skipped, host)
 	case v.exit.Code == 0:
 		r.done = append(r.done, host)
+		if v.isWorker && (v.isVerified || v.latestPod == canary.Done) {
+			r.provedWorkers++
+		}
 	default:
 		return usererr.Hint(fmt.Errorf("failed on %s (exit code %d)%s", host, v.exit.Code, strings.TrimRight("\n"+v.exit.Stderr, "\n")),
 			cmp.Or(r.Hint, "ktriage fix undo --list --ssh="+host+" shows the state of its edits"))
@@ -190,5 +270,16 @@ func list(label string, hosts []string) string {
 	if len(hosts) == 0 {
 		return ""
 	}
-	return "; " + label + ": " + strings.Join(hosts, ", ")
+	return "; " + label + ": " + abridged(hosts)
+}
+
+// mostNamed is the size of the largest control plane.
+const mostNamed = 7
+
+// abridged lists a few hosts, and counts many.
+func abridged(hosts []string) string {
+	if len(hosts) <= mostNamed {
+		return strings.Join(hosts, ", ")
+	}
+	return fmt.Sprintf("%d nodes (%s)", len(hosts), checks.List(hosts, 3))
 }

@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"context"
 	"io"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
@@ -23,14 +24,21 @@ func (command Command) sessions(ctx context.Context, client sshnode.Client, host
 	return all
 }
 
+// maxAtOnce bounds the connections of a preview.
+const maxAtOnce = 16
+
 // runAtOnce runs sessions that change nothing and ask nothing. It returns sessions that repeat their output.
 func runAtOnce(all []session) []session {
 	replays := make([]session, len(all))
-	var running sync.WaitGroup
+	var running errgroup.Group
+	running.SetLimit(maxAtOnce)
 	for i, run := range all {
-		running.Go(func() { replays[i] = record(run) })
+		running.Go(func() error {
+			replays[i] = record(run)
+			return nil
+		})
 	}
-	running.Wait()
+	_ = running.Wait() // each replay has its own failure
 	return replays
 }
 

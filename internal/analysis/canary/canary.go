@@ -2,6 +2,7 @@
 package canary
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -85,6 +86,14 @@ func (r Result) Step(s Stage) Step {
 	}
 	return Step{Stage: s, Outcome: Skipped, Detail: "the probe did not include this stage"}
 }
+
+// LeftNote tells the operator of the objects that [Result.Left] is about.
+func (r Result) LeftNote() string {
+	return fmt.Sprintf("objects with the label %s may remain in namespace %s, until the next repair or probe: %s", collectors.CanaryLabel, r.Namespace, r.Left)
+}
+
+// A Runner runs some stages of the canary, on one node or, for "", on any.
+type Runner func(ctx context.Context, stages []Stage, node string) Result
 
 // Request asks for the result of a run's probe. No live source answers it.
 func Request() collectors.Request {

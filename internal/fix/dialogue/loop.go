@@ -35,8 +35,8 @@ type Loop struct {
 	// View says what a diagnosis sees. It gains the routes that the operator allows for that.
 	View     run.DoctorOptions
 	Diagnose func(context.Context, run.DoctorOptions) (*report.Report, error)
-	// RunCanary runs some stages of the canary, on one node or, for "", on any. Without it, functions are only observed.
-	RunCanary func(ctx context.Context, stages []canary.Stage, node string) canary.Result
+	// RunCanary may be nil. Functions are then only observed.
+	RunCanary canary.Runner
 
 	Engine sequence.Engine
 	Store  sequence.Store

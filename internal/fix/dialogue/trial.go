@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -69,8 +68,7 @@ func (l *Loop) startTrial(ctx context.Context, x proof.Proof) *trial {
 		cancel()
 		running.Wait() // a canary deletes its objects even then
 		if len(left) > 0 {
-			l.Console.Note("objects with the label %s may remain in namespace %s, until the next repair or probe: %s",
-				collectors.CanaryLabel, left[0].Namespace, left[0].Left)
+			l.Console.Note("%s", left[0].LeftNote())
 		}
 	}
 	return t
