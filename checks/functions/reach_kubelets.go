@@ -31,9 +31,14 @@ var ReachKubelets = measure(&checks.Check{
 			Risk:    checks.ReadOnly,
 			Where:   effect.ControlPlaneNode,
 		},
-		{Title: "show the nodes' addresses", Command: "kubectl get nodes -o wide", Risk: checks.ReadOnly},
+		showAddresses,
 	},
 }, reachKubelets)
+
+var (
+	showAddresses = checks.Remedy{Title: "show the nodes' addresses", Command: "kubectl get nodes -o wide", Risk: checks.ReadOnly}
+	checkKubelet  = checks.Remedy{Title: "check the kubelet and its log", Command: "{kubelet-status}; {kubelet-log}", Risk: checks.ReadOnly, Where: effect.Node}
+)
 
 type reach = collectors.Answer[functions.Reach]
 
@@ -91,6 +96,9 @@ func reachKubelets(p *checks.Pass, t collectors.Target) string {
 				Note(checks.NoteReason, "%s", why.reason).With(condition.FlagName, why.flags...)
 			if r := reason.Logged(condition.APIServer, b.Value.Failure); r.IsCertificate() {
 				v.Blames(r.Kind)
+			}
+			if program == condition.Kubelet && len(good) > 0 { // the API server's own settings work for other nodes
+				v.OnlyRemedy(checkKubelet, showAddresses)
 			}
 			if b.Value.Status == 0 {
 				v.WithCause("logs and exec fail %s: %s", where, b.Value.Failure).Flag(condition.Silent).Flag(condition.TimedOut)

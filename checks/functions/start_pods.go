@@ -39,9 +39,6 @@ var StartPods = measure(&checks.Check{
 	},
 }, startPods)
 
-// mostNodes bounds the findings.
-const mostNodes = 5
-
 func startPods(p *checks.Pass, t collectors.Target) string {
 	if blocked(p, t, condition.StartPodsFails, "") {
 		return ""
@@ -67,8 +64,7 @@ func startPods(p *checks.Pass, t collectors.Target) string {
 		}
 	}
 	everywhere := failsOnEveryNode(p, a, stuck, failed, events)
-	reported := slices.Concat(stuck, young)
-	for _, node := range reported[:min(len(reported), mostNodes)] {
+	for _, node := range slices.Concat(stuck, young) {
 		w := longestWaiting(failed[node])
 		told := events[w.ID()]
 		why, message := "the kubelet has not acknowledged the pod", ""

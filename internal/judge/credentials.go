@@ -39,9 +39,11 @@ func (r Result) credentialDrifts() drift.List {
 // hasWrongClock reports whether a node's clock was measured to be off. Its certificates may then be right.
 func (r Result) hasWrongClock(node string) bool {
 	return slices.ContainsFunc(r.Findings, func(f checks.Finding) bool {
+		if isMeasuredSkew := f.Observation.Kind == c.ClockSkew && !f.Observation.Logged; !isMeasuredSkew || f.Status != checks.Critical {
+			return false
+		}
 		_, on := diagnose.Locate(f)
-		isMeasuredSkew := f.Observation.Kind == c.ClockSkew && !f.Observation.Logged
-		return isMeasuredSkew && f.Status == checks.Critical && (on == "" || on == node)
+		return on == "" || on == node
 	})
 }
 

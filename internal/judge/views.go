@@ -43,12 +43,19 @@ func (v View) unknowns() (n int) {
 	return n
 }
 
+// manyViews is more than a control plane has. Most checks do not apply to a worker, and saying so for each of 200 workers
+// would make up two thirds of the report.
+const manyViews = 20
+
 // Combine decides on the views of one incident together. Their order does not matter. The visits say which nodes were reached.
 func (j Judge) Combine(views []View, visits Result) Result {
 	views = ranked(views)
 	r := Result{
 		Snapshot: views[0].Snapshot, LookBack: views[0].LookBack, Pending: views[0].Pending,
 		Views: views, Findings: reconciled(views), Origins: map[diagnose.Hop][]origin.Origin{},
+	}
+	if len(views) > manyViews {
+		r.Findings = slices.DeleteFunc(r.Findings, func(f checks.Finding) bool { return f.Status == checks.OutOfScope && f.Viewpoint != "" })
 	}
 	for _, v := range views {
 		v.addOrigins(r)

@@ -6,8 +6,9 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/ktriage/ktriage/checks"
 	hostchecks "github.com/ktriage/ktriage/checks/host"
@@ -28,6 +29,10 @@ type nodeCapture struct {
 	capture.Node
 	rec   *capture.Capture // nil if there is a gap
 	login string           // the destination that ssh reached it at, in a live run
+	// isIdentified says that a tour has compared its cluster with the run's.
+	isIdentified bool
+	// view, if set, keeps the evaluation, so that a tour evaluates and records each node once.
+	view *judge.View
 }
 
 // nodesIn returns the nodes that a capture holds beside its own viewpoint.
@@ -54,11 +59,15 @@ func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Re
 	}
 	captured := slices.DeleteFunc(slices.Clone(nodes), func(n nodeCapture) bool { return n.rec == nil })
 	views := append([]judge.View{judge.ViewOf(own, 0)}, make([]judge.View, len(captured))...)
-	var evaluating sync.WaitGroup
+	var evaluating errgroup.Group
+	evaluating.SetLimit(maxAtOnce)
 	for i, n := range captured {
-		evaluating.Go(func() { views[i+1] = s.evaluateNode(ctx, n, own.Snapshot) })
+		evaluating.Go(func() error {
+			views[i+1] = s.evaluateNode(ctx, n, own.Snapshot)
+			return nil
+		})
 	}
-	evaluating.Wait()
+	_ = evaluating.Wait() // none fails
 	s.Started = own.Snapshot.At
 	// This check always runs: leaving it out with --only would pass a run that reached no node.
 	snap := collectors.Collect(context.WithoutCancel(ctx), answering(visits), s.Started, 0, collectors.Options{}, host.Visits).Snapshot
@@ -67,6 +76,9 @@ func (s Spec) withNodes(ctx context.Context, own Result, nodes []nodeCapture) Re
 }
 
 func (s Spec) evaluateNode(ctx context.Context, n nodeCapture, workstation *collectors.Snapshot) judge.View {
+	if n.view != nil && n.view.Snapshot != nil {
+		return *n.view
+	}
 	replay := Spec{
 		Source: n.rec, Node: n.rec.Meta.Node, Replay: &n.rec.Meta, Timeout: s.Timeout, LookBack: s.LookBack, NoFollowUp: s.NoFollowUp,
 		Forgetful: s.Forgetful, Checks: s.Checks, Tuning: s.Tuning, Suppressions: s.Suppressions, UpgradeTo: s.UpgradeTo, Reword: s.Reword,
@@ -75,7 +87,11 @@ func (s Spec) evaluateNode(ctx context.Context, n nodeCapture, workstation *coll
 	if s.Recorder != nil {
 		replay.Recorder = passRecorder{tag(capture.NodeTag(n.Name)), s.Recorder}
 	}
-	return judge.View{Node: n.Name, Ahead: seconds(n.AheadSeconds), Result: Evaluate(ctx, replay)}
+	view := judge.View{Node: n.Name, Ahead: seconds(n.AheadSeconds), Result: Evaluate(ctx, replay)}
+	if n.view != nil {
+		*n.view = view
+	}
+	return view
 }
 
 // An identity says who made a capture, and of which cluster.

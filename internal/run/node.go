@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/client-go/tools/clientcmd"
+
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
@@ -88,6 +90,11 @@ func (env *Env) openViews(ctx context.Context, opts Options, n NodeOptions) (*Or
 		}
 		return env.openNode(opts, n)
 	}
+	if env.isOnWorkerWithoutKubeconfig(opts, n) {
+		env.Note("there is no kubeconfig, and this is a worker: checking the node itself, as --node does")
+		n.Only = true
+		return env.openViews(ctx, opts, n)
+	}
 	o, err := env.Open(ctx, opts)
 	if err != nil || n.Never || len(opts.From) > 0 {
 		return o, err
@@ -144,6 +151,19 @@ func (env *Env) machine(n NodeOptions) machine.Config {
 		KeepPriority: n.KeepPriority || !n.Only, // a niced run would miss its window and mistime API requests on a busy node
 	}
 }
+
+// isOnWorkerWithoutKubeconfig reports whether this machine's own kubelet is all that a run can see.
+func (env *Env) isOnWorkerWithoutKubeconfig(opts Options, n NodeOptions) bool {
+	hasOtherSource := len(opts.From) > 0 || n.SSH.On || opts.Probe.On || len(opts.Etcd.Endpoints) > 0 || env.Getenv("ETCDCTL_ENDPOINTS") != ""
+	if _, err := os.Stat(kubeletPodsDir); err != nil || hasOtherSource || n.Never || n.ClusterNamed || !opts.Kube.Rereadable() || isControlPlane() {
+		return false
+	}
+	config, err := opts.Kube.ToRESTConfig()
+	return err == nil && config.Host == clientcmd.ClusterDefaults.Server // what client-go falls back to
+}
+
+// kubeletPodsDir exists wherever a kubelet has run.
+const kubeletPodsDir = "/var/lib/kubelet/pods"
 
 func isControlPlane() bool { return machine.IsControlPlane(machine.Config{}) }
 

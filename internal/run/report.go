@@ -121,12 +121,11 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	}
 	spec.oneOfSeveral = visits != nil || len(o.nodes) > 0
 	own, nodes := Evaluate(ctx, spec), o.nodes
+	result := own
 	if visits != nil {
 		p.Waiting("waiting for the nodes")
-		nodes = visits.finish(ctx, env, own)
-	}
-	result := own
-	if spec.oneOfSeveral {
+		result, nodes = visits.withWorkers(ctx, env, spec, own)
+	} else if spec.oneOfSeveral {
 		result = spec.withNodes(ctx, own, nodes)
 	}
 	result = spec.traceTakers(ctx, result, own.Snapshot)

@@ -15,10 +15,9 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/capture"
@@ -26,7 +25,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
+	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/ui/term"
@@ -46,8 +45,12 @@ type SSHOptions struct {
 const (
 	maxControlPlane = 7 // the largest etcd cluster that its documentation advises
 	maxSuspects     = 3 // of each kind: NotReady, and named by a problem
-	maxNamed        = 20
+	maxVisited      = 500
+	maxAtOnce       = 16
 )
+
+// glanceWindow is that of a node which is visited after the run's own window. Its faults are states, and need no rate.
+const glanceWindow = time.Second
 
 // PeerFlag makes ktriage capture the far end of --ssh. Releases that lack it are not used.
 const PeerFlag = "ssh-peer"
@@ -64,8 +67,8 @@ func (s SSHOptions) validate(opts Options, n NodeOptions) error {
 			"name hosts with an equals sign: --ssh=HOST,USER@HOST")
 	case n.Only:
 		return usererr.Usagef("--node and --ssh cannot be used together")
-	case len(s.Hosts) > maxNamed:
-		return usererr.Usagef("--ssh names %d hosts; the limit is %d", len(s.Hosts), maxNamed)
+	case len(s.Hosts) > maxVisited:
+		return usererr.Usagef("--ssh names %d hosts; the limit is %d", len(s.Hosts), maxVisited)
 	}
 	for _, h := range s.Hosts {
 		if !sshnode.Valid(h) {
@@ -79,8 +82,14 @@ func (s SSHOptions) validate(opts Options, n NodeOptions) error {
 type sshPlan struct {
 	hosts   []string
 	revisit []string
-	capture func(ctx context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap)
+	capture func(ctx context.Context, host string, how visitStyle) (sshnode.Capture, *collectors.Gap)
 	trusted func() []*x509.Certificate // the kubeconfig's CAs
+}
+
+// A visitStyle says how much of a node is captured.
+type visitStyle struct {
+	isBrief  bool // the API answers this machine, so the node need not ask it the same
+	isGlance bool // with [glanceWindow]
 }
 
 func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
@@ -91,7 +100,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 		opts.Window = shortWindow
 	}
 	args := []string{
-		"--" + PeerFlag, "--output=-", "--events=false", "--window=" + opts.Window.String(), "--timeout=" + opts.Timeout.String(),
+		"--" + PeerFlag, "--output=-", "--events=false", "--timeout=" + opts.Timeout.String(),
 		fmt.Sprint("--max-qps=", opts.QPS), fmt.Sprint("--max-in-flight=", opts.MaxInFlight),
 	}
 	for _, flag := range []struct {
@@ -109,10 +118,13 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 	}
 	self, _ := os.Executable() // a node that needs it reports the error
 	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second, Logins: sshnode.NewGate()}
-	return &sshPlan{s.Hosts, s.Revisit, func(ctx context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap) {
-		c := c
-		if brief {
-			c.Args = append(slices.Clone(args), "--"+BriefFlag)
+	return &sshPlan{s.Hosts, s.Revisit, func(ctx context.Context, host string, how visitStyle) (sshnode.Capture, *collectors.Gap) {
+		c, window := c, opts.Window
+		if how.isGlance {
+			window = min(window, glanceWindow)
+		}
+		if c.Args = append(slices.Clone(args), "--window="+window.String()); how.isBrief {
+			c.Args = append(c.Args, "--"+BriefFlag)
 		}
 		return c.Capture(ctx, host)
 	}, opts.Kube.trustedCAs}
@@ -154,7 +166,7 @@ var machines = &collectors.Fact[map[string]machineEntry]{
 type tour struct {
 	*sshPlan
 	listed map[string]machineEntry // nil if hosts are named, or the API server does not list them
-	brief  bool                    // the API answers this machine, so the nodes need not ask it the same
+	style  visitStyle
 	tried  map[string]bool
 	nodes  []nodeCapture
 	done   sync.WaitGroup
@@ -181,7 +193,7 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source, record *heal
 			return api.Fetch(ctx, r)
 		})
 		listed, gap := machines.One(collectors.Collect(listing, first, time.Now(), 0, collectors.Options{}, machines).Snapshot)
-		if t.brief = gap == nil; len(p.hosts) > 0 {
+		if t.style.isBrief = gap == nil; len(p.hosts) > 0 {
 			t.visit(ctx, p.hosts)
 			return
 		}
@@ -198,6 +210,11 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source, record *heal
 		if len(servers) == 0 { // no installer has labelled them
 			addresses := apiServerAddresses(listing, api)
 			servers = some(maxControlPlane, func(m machineEntry) bool { return slices.Contains(addresses, m.address) })
+			for _, name := range servers {
+				m := listed[name]
+				m.controlPlane = true
+				listed[name] = m
+			}
 		}
 		t.visit(ctx, slices.Concat(
 			servers,
@@ -211,14 +228,26 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source, record *heal
 // visit captures hosts in parallel, and adds them to the nodes in sorted order.
 func (t *tour) visit(ctx context.Context, hosts []string) {
 	hosts = slices.Compact(slices.Sorted(slices.Values(hosts)))
+	hosts = hosts[:min(len(hosts), maxVisited-len(t.nodes))]
 	got := make([]nodeCapture, len(hosts))
-	var wg sync.WaitGroup
+	var visits errgroup.Group
+	visits.SetLimit(maxAtOnce)
 	for i, h := range hosts {
 		t.tried[h] = true
-		wg.Go(func() { got[i] = t.fetch(ctx, h) })
+		visits.Go(func() error {
+			got[i] = t.fetch(ctx, h)
+			return nil
+		})
 	}
-	wg.Wait()
+	_ = visits.Wait() // a failure is a gap
 	t.nodes = append(t.nodes, got...)
+}
+
+// glanceAt visits hosts after the run's own window.
+func (t *tour) glanceAt(ctx context.Context, hosts []string) {
+	if t.style.isGlance = true; ctx.Err() == nil {
+		t.visit(ctx, hosts)
+	}
 }
 
 // fetch tries a node's name first, since ssh's configuration and known hosts usually go by it.
@@ -228,10 +257,10 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 		return nodeCapture{Node: capture.Node{Name: host, Gap: collectors.Gapf(collectors.Malformed, "%q is not a host name", host)}}
 	}
 	login, address := host, cmp.Or(m.address, t.addresses[host])
-	c, gap := t.capture(ctx, login, t.brief)
+	c, gap := t.capture(ctx, login, t.style)
 	if byName := gap; sshnode.TryAddress(byName) && net.ParseIP(address) != nil {
 		login = address
-		if c, gap = t.capture(ctx, login, t.brief); gap != nil {
+		if c, gap = t.capture(ctx, login, t.style); gap != nil {
 			gap = gap.Prefix(byName.Detail + "; ")
 		}
 	}
@@ -244,41 +273,28 @@ func (t *tour) fetch(ctx context.Context, host string) nodeCapture {
 		gap = collectors.Gapf(collectors.Malformed, "ssh %s reached a machine that calls itself %s", host, name)
 		return nodeCapture{Node: capture.Node{Name: host, Gap: gap.With("check its host name, its DNS record and its entry in ~/.ssh/config")}}
 	}
-	return nodeCapture{Node: capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, rec: c.Capture, login: login}
+	return nodeCapture{Node: capture.Node{Name: name, AheadSeconds: significant(c.Ahead).Seconds(), Meta: &c.Meta}, rec: c.Capture, login: login, view: new(judge.View)}
 }
 
-// suspects returns the nodes that problems name and that were not tried yet.
-func (t *tour) suspects(d diagnose.Diagnosis) (names []string) {
-	for _, p := range d.Problems {
-		if p.Confidence == diagnose.Confirmed || p.Confidence == diagnose.Risk {
-			continue
-		}
-		for _, f := range append([]checks.Finding{p.Root}, p.Siblings...) {
-			_, node := diagnose.Locate(f)
-			for _, name := range append(f.Values(condition.Node), node) {
-				if _, listed := t.listed[name]; listed && !t.tried[name] && !slices.Contains(names, name) {
-					names = append(names, name)
-				}
-			}
-		}
-	}
-	return names[:min(maxSuspects, len(names))]
-}
-
-// finish waits for the nodes, and then captures those that the run's own problems point at.
+// finish waits for the nodes, and then captures a few that the run's own problems point at.
 func (t *tour) finish(ctx context.Context, env *Env, own Result) []nodeCapture {
 	t.done.Wait()
-	if ctx.Err() == nil {
-		t.visit(ctx, t.suspects(own.Diagnosis))
-	}
+	suspects := t.suspects(own.Diagnosis, own.Snapshot.At)
+	t.glanceAt(ctx, suspects[:min(maxSuspects, len(suspects))])
 	if len(t.nodes) == 0 {
 		env.Note("--ssh: the cluster lists no control-plane node, and no other node is suspect")
 	}
+	return t.members(ctx, env, own)
+}
+
+// members returns the visited nodes. One of another cluster has only a gap.
+func (t *tour) members(ctx context.Context, env *Env, own Result) []nodeCapture {
 	here := identityIn(own.Snapshot)
 	for i, n := range t.nodes {
-		if n.rec == nil {
+		if n.rec == nil || n.isIdentified {
 			continue
 		}
+		t.nodes[i].isIdentified = true
 		switch there := identify(ctx, n.rec); here.membership(there) {
 		case Foreign:
 			gap := collectors.Gapf(collectors.Malformed, "ssh reached %s, which is a node of another cluster: its CA certificate differs from the kubeconfig's", n.Name)

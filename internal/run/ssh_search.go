@@ -137,7 +137,7 @@ func (t *tour) otherMembers(reached reachedNodes) (hosts []string) {
 // unnamedMembers returns the hosts of the other etcd members, if the user has named hosts and the API server lists no nodes.
 // A repair of some members may then not bring quorum back.
 func (t *tour) unnamedMembers(ctx context.Context, own *collectors.Snapshot) []string {
-	if len(t.hosts) == 0 || t.brief {
+	if len(t.hosts) == 0 || t.style.isBrief {
 		return nil
 	}
 	others := t.otherMembers(t.reached(ctx, identityIn(own)))

@@ -233,7 +233,7 @@ func TestSearchGoesFromOneNodeToTheOthers(t *testing.T) {
 		var calls []string
 		plan := &sshPlan{
 			trusted: func() []*x509.Certificate { return []*x509.Certificate{ca.Leaf} },
-			capture: func(_ context.Context, host string, _ bool) (sshnode.Capture, *collectors.Gap) {
+			capture: func(_ context.Context, host string, _ visitStyle) (sshnode.Capture, *collectors.Gap) {
 				mu.Lock()
 				defer mu.Unlock()
 				if calls = append(calls, host); captures[host] == nil {

@@ -167,8 +167,8 @@ func TestTourChoosesNodes(t *testing.T) {
 			"addresses: [{type: InternalIP, address: 10.0.0.1}], conditions: [{type: Ready, status: '" + n[2] + "'}]}}\n"
 	}
 	asked := make(chan string, 20)
-	plan := sshPlan{revisit: []string{"w-4", "gone"}, capture: func(_ context.Context, host string, brief bool) (sshnode.Capture, *collectors.Gap) {
-		if asked <- host; !brief {
+	plan := sshPlan{revisit: []string{"w-4", "gone"}, capture: func(_ context.Context, host string, how visitStyle) (sshnode.Capture, *collectors.Gap) {
+		if asked <- host; !how.isBrief {
 			t.Errorf("%s repeats the requests of a workstation that reaches the API", host)
 		}
 		gap := collectors.Gapf(collectors.Unreachable, "no")
@@ -200,7 +200,7 @@ func TestAMachineCannotStandInForAnotherNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan := &sshPlan{capture: func(context.Context, string, bool) (sshnode.Capture, *collectors.Gap) {
+	plan := &sshPlan{capture: func(context.Context, string, visitStyle) (sshnode.Capture, *collectors.Gap) {
 		return sshnode.Capture{Capture: rec}, nil
 	}}
 	visit := tour{sshPlan: plan, listed: map[string]machineEntry{"cp-1": {}, "w-1": {}}}

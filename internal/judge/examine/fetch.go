@@ -103,12 +103,15 @@ func fold(kind string, k command.Kubectl) collectors.Folder[[]ObjectState] {
 	}
 }
 
+// cgroupNotice is the reason of a Warning Event that a healthy kubelet writes when it starts on cgroup v1.
+const cgroupNotice = "CgroupV1"
+
 // latestWarnings quotes the last Event of each reason.
 func latestWarnings(all []*corev1.Event) (details []string) {
 	slices.SortStableFunc(all, func(a, b *corev1.Event) int { return events.Last(b).Compare(events.Last(a)) })
 	seen := map[string]bool{}
 	for _, e := range all {
-		if !seen[e.Reason] && len(details) < mostEvents {
+		if !seen[e.Reason] && e.Reason != cgroupNotice && len(details) < mostEvents {
 			details = append(details, "Event "+e.Reason+" at "+events.Last(e).UTC().Format("15:04:05 UTC")+` "`+collectors.Quotation(e.Message)+`"`)
 		}
 		seen[e.Reason] = true
