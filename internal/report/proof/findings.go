@@ -22,6 +22,8 @@ type Finding struct {
 	Subject string `json:"subject,omitempty"`
 	// Parts tell it from other trouble that its check may report later.
 	Parts []report.Identity `json:"parts,omitempty"`
+	// Summary is set for a cause on a node that is only information by itself.
+	Summary string `json:"summary,omitempty"`
 }
 
 func (x Proof) findings() []Finding { return slices.Concat(x.Causes, x.States) }
@@ -35,6 +37,11 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 	x.Causes = []Finding{find(p.Check, p.Target, p.Condition)}
 	for _, also := range p.Also {
 		x.Causes = append(x.Causes, find(also.Check, also.Target, p.Condition))
+	}
+	for i, cause := range x.Causes {
+		if f := rep.Find(cause.Check, cause.Target); x.IsOfNodes && f.Viewpoint != "" && f.Status == checks.Info && !cause.IsChange && !cause.Logged {
+			x.Causes[i].Summary = f.Summary
+		}
 	}
 	var others []Finding
 	for _, s := range p.Symptoms {
@@ -53,7 +60,8 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 		return !f.Logged && !f.IsChange && rep.StatusOf(f.Check, f.Target) != checks.Info
 	}
 	// A function that is only impaired may pass its test even now. For example, one controller of many lacks a permission.
-	if !x.IsOutage && len(x.Victims) == 0 && x.Latency == nil && !slices.ContainsFunc(x.findings(), isMeasured) {
+	hasTestOfWork := x.IsOutage || len(x.Victims) > 0 || x.Latency != nil || len(x.Nodes) > 0
+	if !hasTestOfWork && !slices.ContainsFunc(x.findings(), isMeasured) {
 		x.addLastResort(others)
 	}
 	for _, f := range x.findings() {

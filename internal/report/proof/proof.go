@@ -4,6 +4,7 @@
 //   - A finding ends, such as a Lease that is not renewed or a namespace that is not deleted (findings.go).
 //   - A function works, such as scheduling. Where it can, ktriage tries it with a test pod (functions.go).
 //     If pods did not start on some nodes, no node may still be stuck, unless it has another fault (stuck_nodes.go).
+//     If a fault is gone on only some of its nodes, the result counts the others (left_nodes.go).
 //   - The pods that were held up move on (victims.go).
 //   - A latency is back near its usual value (latency.go).
 //   - The instances that did not take over from a failed leader work too (standbys.go).

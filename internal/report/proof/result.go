@@ -104,6 +104,7 @@ func (x Proof) Judge(seen Observation) Result {
 		x.testStandbys(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
 	restored := x.allowForStopgap(tests)
+	tests = x.withLeftNodes(tests, seen)
 	r := Result{Tests: tests}
 	switch {
 	case r.has(Fails):
