@@ -12,7 +12,8 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// mostCovered is the most nodes that one repair covers: the largest etcd cluster that its documentation advises.
+// mostCovered is the most instances that one repair covers, unless the run has visited their nodes. It is the largest etcd
+// cluster that its documentation advises.
 const mostCovered = 7
 
 // cover extends the repairs of the subject to the other targets that have the same problem.
@@ -43,7 +44,8 @@ func (p planner) otherInstances() (others []checks.Finding) {
 		siblings = setup.OnOtherNodes(subject, p.run.Findings)
 	}
 	for _, f := range siblings {
-		if len(siblings) < mostCovered && f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status) {
+		isCovered := len(siblings) < mostCovered || f.Viewpoint != ""
+		if isCovered && f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status) {
 			others = append(others, f)
 		}
 	}

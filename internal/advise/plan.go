@@ -148,7 +148,7 @@ func (p planner) withNextLook(options []advice.Step) ([]advice.Step, *advice.Ste
 func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 	repair := slices.IndexFunc(steps, isRepair)
 	if repair < 0 {
-		return steps
+		return p.withViewOfFailingNode(steps)
 	}
 	var wanted []string
 	for _, look := range steps[:repair] {
@@ -168,6 +168,20 @@ func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
 		return steps
 	}
 	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(steps[min(1, repair):]), checksNode))
+}
+
+// withViewOfFailingNode starts with a run over SSH if a node fails, and all that the report has is a look at that node.
+func (p planner) withViewOfFailingNode(steps []advice.Step) []advice.Step {
+	node := p.problem.Root.Target.Node
+	looksAtNode := func(s advice.Step) bool { return s.Place.OnNode() && slices.Contains(s.Place.Nodes, node) }
+	isRerun := func(s advice.Step) bool { return s.Line.Diagnosis != nil && s.Role == checks.Inspect }
+	if p.problem.Root.Target.Component != collectors.Nodes || !slices.ContainsFunc(steps, looksAtNode) || slices.ContainsFunc(steps, isRerun) {
+		return steps
+	}
+	if overSSH, applies := p.subject.RunOverSSH(node); applies {
+		return slices.Insert(slices.Clone(steps), 0, overSSH)
+	}
+	return steps
 }
 
 // withViewOfFirewalls starts with a run over SSH if the API server may not reach a working backend. That run can name the

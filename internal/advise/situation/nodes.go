@@ -5,8 +5,10 @@ import (
 	"net"
 	"slices"
 
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
@@ -65,4 +67,17 @@ func (r Run) nodeOf(m etcd.Member) string {
 		return cmp.Or(m.Node, m.Name, address)
 	}
 	return cmp.Or(m.Node, address)
+}
+
+// isWorker prefers a node's own view, because a label can be missing or left over.
+func (r Run) isWorker(node string) bool {
+	for _, view := range append([]*collectors.Snapshot{r.Snapshot}, r.NodeViews...) {
+		if n, away := host.Nodes.One(view); away == nil && n.Name == node {
+			return !n.IsControlPlane()
+		}
+	}
+	listed, _ := cluster.NodeSummary.One(r.Snapshot)
+	controlPlane, members := r.nodes()
+	isServer := slices.Contains(slices.Concat(listed.ControlPlane, controlPlane, members), node)
+	return node != "" && len(listed.ControlPlane) > 0 && !listed.EtcdRole && !isServer
 }

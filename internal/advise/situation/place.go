@@ -33,6 +33,7 @@ func (r Run) place(f checks.Finding) command.Place {
 	if len(p.ControlPlane) > 0 {
 		p.PodNodes = r.podNodes()
 	}
+	p.IsWorker = r.isWorker
 	if o := f.Observation; o.Kind == condition.QuorumLost && !o.Logged && f.Target.Is(etcd.Cluster) {
 		p.Known[advice.AffectedNodes] = strings.Join(r.downMemberNodes(), ",")
 	}

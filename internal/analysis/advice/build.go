@@ -45,8 +45,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	if !isTemplate {
 		s.Action = r.Action
 	}
-	s.Place = placeOf(at, r, line)
-	if needsProvider(at, r, line, s.Place) {
+	if s.Place, ok = offWorkers(at, r, line, placeOf(at, r, line)); !ok || needsProvider(at, r, line, s.Place) {
 		return Step{}, false
 	}
 	if r.Where == effect.Described && s.Place.Kind == effect.Node {
@@ -133,6 +132,11 @@ func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 	// Part of a list would be taken for all of it.
 	if slices.ContainsFunc(p.Nodes, func(n string) bool { return !command.Usable(n) }) {
 		p.Nodes = nil
+	}
+	for _, node := range p.Nodes {
+		if at.IsWorker != nil && at.IsWorker(node) {
+			p.Workers = append(p.Workers, node)
+		}
 	}
 	return p
 }

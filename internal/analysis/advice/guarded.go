@@ -29,7 +29,7 @@ func (s Step) Guarded(at command.Place, r checks.Remedy) Step {
 	}
 	place := s.Place
 	if nodes := at.PodNodes[file.Name]; place.Kind == effect.ControlPlaneNode && len(nodes) == 1 {
-		place.Nodes = nodes
+		place.Nodes, place.Workers = nodes, nil
 	}
 	local := at
 	local.Connection = command.Connection{Plugin: at.Connection.Plugin} // the node's files select the cluster

@@ -22,6 +22,7 @@ func coverNode(at command.Place, steps, others []Step) []Step {
 	for _, o := range slices.DeleteFunc(slices.Clone(others), func(o Step) bool { return !o.repeatable() }) {
 		if i := slices.IndexFunc(steps, o.sameElsewhere); i >= 0 {
 			s := &steps[i]
+			s.Place.Workers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Workers, o.Place.Workers))))
 			s.Place.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Nodes, o.Place.Nodes))))
 			s.Cost.Confined = s.Cost.Confined && o.Cost.Confined
 			s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, o.Cost.Restarts), cmp.Or(s.Cost.GivesUp, o.Cost.GivesUp)
@@ -82,6 +83,8 @@ func (s *Step) reach(at command.Place) {
 	if !at.Away && slices.Equal(nodes, []string{at.Value("node")}) {
 		return
 	}
+	// A mistake should show on a worker first, and only a control-plane node can store the edit in kubeadm's ConfigMap.
+	nodes = slices.Concat(s.Place.Workers, slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return slices.Contains(s.Place.Workers, n) }))
 	hosts := make([]string, len(nodes))
 	for i, n := range nodes {
 		hosts[i] = cmp.Or(at.Logins[n], n)

@@ -24,6 +24,7 @@
 package advice
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -31,6 +32,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
 // A Step is a remedy for one cluster.
@@ -77,6 +79,8 @@ type Place struct {
 	Nodes []string // if the run knows them
 	// SSH says that the command is typed where ktriage ran, and logs in to the nodes by itself.
 	SSH bool
+	// Workers are those of Nodes that are known to be workers.
+	Workers []string
 }
 
 // A Precondition is a clause that must hold or, with Unless, must not.
@@ -193,14 +197,17 @@ var unnamed = map[effect.Place]string{
 	effect.EachControlPlaneNode: "each control-plane node", effect.EachEtcdNode: "each etcd node",
 }
 
+// mostNamedNodes is the size of the largest control plane.
+const mostNamedNodes = 7
+
 // where returns the step's place as it follows "on", or "".
 func (s Step) where() string {
 	p := s.Place
 	text, several := unnamed[p.Kind], p.Kind == effect.EachControlPlaneNode || p.Kind == effect.EachEtcdNode
 	if n := len(p.Nodes); n > 0 {
-		text, several = p.Nodes[n-1], n > 1
-		if several {
-			text = strings.Join(p.Nodes[:n-1], ", ") + " and " + text
+		text, several = phrase.And(p.Nodes), n > 1
+		if n > mostNamedNodes && p.SSH { // the command has them all
+			text = checks.List(p.Nodes, 3)
 		}
 	}
 	if !several || s.Role != checks.Repair {
@@ -208,6 +215,9 @@ func (s Step) where() string {
 	}
 	if file := s.NodeEdit(); file != nil && file.IsRenewal() {
 		return text + ", one at a time unless all are down"
+	}
+	if p.SSH && len(p.Workers) > 3 { // the first three batches have one, one and two workers
+		return fmt.Sprintf("%s, one first and then up to %d workers at a time", text, edit.MaxBatch)
 	}
 	return text + ", one at a time"
 }

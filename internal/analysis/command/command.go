@@ -52,6 +52,8 @@ type Place struct {
 	EtcdReached bool
 	// ControlPlane and EtcdNodes name the nodes of each kind, if the run knows them.
 	ControlPlane, EtcdNodes []string
+	// IsWorker, if set, reports whether a node is known to have no part of the control plane, running or not.
+	IsWorker func(node string) bool
 	// PodNodes holds, by control-plane component, the nodes that have its static pod.
 	PodNodes map[string][]string
 	// Logins holds, by node, the destination that --ssh used. The default is the node's name.
