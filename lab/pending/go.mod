@@ -67,7 +67,7 @@ require (
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	k8s.io/apiextensions-apiserver v0.0.0 // indirect
 	k8s.io/apiserver v0.38.0 // indirect
-	k8s.io/cloud-provider v0.37.2 // indirect
+	k8s.io/cloud-provider v0.38.0 // indirect
 	k8s.io/component-base v0.38.0 // indirect
 	k8s.io/component-helpers v0.38.0 // indirect
 	k8s.io/controller-manager v0.38.0 // indirect
