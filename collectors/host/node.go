@@ -244,6 +244,14 @@ func (n Node) IsControlPlane() bool {
 	return len(n.Manifests)+len(n.Copies) > 0 || n.Service != nil || n.EtcdUnit != nil || n.Recovery != nil && n.Recovery.Kind != unfinished.None
 }
 
+// IsWorker reports whether the node has no part of a control plane, and no sign of a lost one. It may have other static
+// pods, such as a local proxy for the API servers.
+func (n Node) IsWorker() bool {
+	isOfOtherPod := func(m Manifest) bool { return m.Role == "" && m.Broken == "" }
+	n.Manifests = slices.DeleteFunc(slices.Clone(n.Manifests), isOfOtherPod)
+	return !n.IsControlPlane() && !n.HasEtcd() && !n.CopiesSearched
+}
+
 // InItsNetwork reports whether ktriage runs in the network of the node's static
 // pods, so that what nobody listens on is not there. It is so if it is the network of
 // the machine, or an address that the manifests and command lines name is among its own.

@@ -71,8 +71,10 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 	} else if conf := restConfig(&x.Source.Kube); conf != nil && x.Gate.API(conf).Trusted().Is(node.Identity) {
 		x.api = x.Gate.API(conf)
 	}
-	if node.IsWorker && x.nearEnd != nil {
-		x.nearEnd.Worker()
+	if x.nearEnd != nil {
+		if x.nearEnd.Cluster = node.Identity.String(); node.IsWorker {
+			x.nearEnd.Worker()
+		}
 	}
 	found := node.Identity
 	if x.Wanted.HasUID() {

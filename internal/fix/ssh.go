@@ -78,7 +78,7 @@ func (x *Fixer) onHosts(ctx context.Context, remote remoteedit.Command, undo *ed
 	remote.Args = args
 	remote.Brief = x.Brief
 	remote.MayBatch = x.isStep()
-	remote.StartTestPod = x.testPodStarter()
+	remote.StartTestPod = x.testPodsForHosts()
 	remote.Operator = x.operator()
 	remote.OnUnverified = x.step.OnUnverified
 	remote.OnOutage = x.step.OnOutage

@@ -44,16 +44,18 @@ func (t *tour) withWorkers(ctx context.Context, env *Env, spec Spec, own Result)
 			broken = append(broken, name)
 		}
 	}
-	sample := spread(witnesses, maxWitnesses)
-	t.glanceAt(ctx, slices.Concat(sample, broken))
 	hasFault := func(n nodeCapture) bool {
-		if n.rec == nil || !slices.Contains(sample, n.Name) {
-			return false
-		}
 		findings := spec.evaluateNode(ctx, n, own.Snapshot).Findings
 		return slices.ContainsFunc(findings, func(f checks.Finding) bool { return f.Status != checks.OK && f.Gap == nil && faults[faultOf(f)] })
 	}
-	if slices.ContainsFunc(t.members(ctx, env, own), hasFault) {
+	var reached []nodeCapture
+	for attempt := 0; attempt < 2 && len(reached) < maxWitnesses; attempt++ { // a worker that is not reached shows nothing
+		sample := spread(slices.DeleteFunc(slices.Clone(witnesses), func(name string) bool { return t.tried[name] }), maxWitnesses-len(reached))
+		t.glanceAt(ctx, slices.Concat(sample, broken))
+		broken = nil
+		reached = slices.DeleteFunc(t.members(ctx, env, own), func(n nodeCapture) bool { return n.rec == nil || !slices.Contains(witnesses, n.Name) })
+	}
+	if slices.ContainsFunc(reached, hasFault) {
 		t.glanceAt(ctx, t.unvisitedWorkers())
 	}
 	nodes = t.members(ctx, env, own)

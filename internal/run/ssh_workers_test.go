@@ -23,9 +23,11 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/proof"
 )
 
 // The captures are of Kubernetes 1.38 with two workers. On worker-2, a CNI file names a plugin that is not installed, and a pod waits.
+// The quiet worker has that file too, and no pod that waits.
 const workerCaptures = "testdata/workers/"
 
 // asWorker returns the capture of a worker under another name.
@@ -82,6 +84,9 @@ func (p *workerPool) capture(t testing.TB, host string) (sshnode.Capture, *colle
 	var number int
 	if _, err := fmt.Sscanf(host, "worker-%d", &number); err != nil {
 		return sshnode.Capture{}, collectors.Gapf(collectors.Forbidden, "no login")
+	}
+	if p.isBroken(number) && number != 2 { // no pod has been started there
+		return sshnode.Capture{Capture: asWorker(t, "quiet-worker.tar.gz", "worker-1", host)}, nil
 	}
 	if p.isBroken(number) {
 		return sshnode.Capture{Capture: asWorker(t, "broken-worker.tar.gz", "worker-2", host)}, nil
@@ -142,6 +147,9 @@ func TestAFaultOnManyWorkersIsOneProblemAndOnePlan(t *testing.T) {
 			hosts := steps[0].Fixes[0].Route.Hosts
 			if len(hosts) != test.planned || !strings.Contains(steps[0].Title, test.where) {
 				t.Errorf("the plan is for %d hosts, want %d and %q in its title: %s", len(hosts), test.planned, test.where, steps[0].Title)
+			}
+			if x := proof.OfRepair(rep, problems[0], problems[0].Repairs()[0]); len(x.Viewpoints) != test.planned {
+				t.Errorf("the proof looks at %d nodes, want %d", len(x.Viewpoints), test.planned)
 			}
 			for _, host := range hosts {
 				var number int

@@ -40,7 +40,7 @@ var kubeletKubeconfigs = []string{
 // ReadNode reads the machine whose root directory is mounted at root, or this machine if root is empty.
 func ReadNode(root string) Node {
 	found, _ := machine.Describe(machine.Config{Root: root})
-	n := Node{Name: found.Name, IsWorker: !found.IsControlPlane() && !found.HasEtcd(), root: root, found: found}
+	n := Node{Name: found.Name, IsWorker: found.IsWorker(), root: root, found: found}
 	addCA := func(file string) {
 		bundle, _ := cert.CertsFromFile(filepath.Join(root, file)) // most of these files are another distribution's
 		n.Identity = n.Identity.With(identityOf(bundle))

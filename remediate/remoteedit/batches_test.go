@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,9 +27,10 @@ type fleet struct {
 	// isUnverifiable says that no test covers the setting, and isWorking that the nodes were not down.
 	isUnverifiable, isWorking bool
 
-	mu      sync.Mutex
-	began   time.Time
-	batches [][]string
+	testPods atomic.Int32
+	mu       sync.Mutex
+	began    time.Time
+	batches  [][]string
 }
 
 func (f *fleet) edit(host string) {
@@ -83,7 +85,12 @@ func (f *fleet) session(host string, isDryRun bool) session {
 }
 
 func (f *fleet) rollOut(ctx context.Context, hosts []string, operator txn.Operator) error {
-	startTestPod := func(_ context.Context, _ []canary.Stage, node string) canary.Result {
+	startTestPod := func(_ context.Context, _ string, _ []canary.Stage, node string) canary.Result {
+		if f.testPods.Add(1) > maxTestPods {
+			return canary.AllSkipped([]canary.Stage{canary.Ready}, "other probes are running")
+		}
+		time.Sleep(time.Millisecond)
+		f.testPods.Add(-1)
 		outcome := canary.Done
 		if node == f.podFails {
 			outcome = canary.Failed
@@ -116,7 +123,7 @@ func TestWorkersAreEditedInBatchesOnceOneIsProved(t *testing.T) {
 		batches  []int
 		failure  string
 	}{
-		"200 workers":   {fleet: &fleet{}, hosts: workers(200), batches: slices.Concat([]int{1, 1, 2, 4, 8}, slices.Repeat([]int{10}, 18), []int{4})},
+		"200 workers":   {fleet: &fleet{isWorking: true}, hosts: workers(200), batches: slices.Concat([]int{1, 1, 2, 4, 8}, slices.Repeat([]int{10}, 18), []int{4})},
 		"control plane": {fleet: &fleet{}, hosts: []string{"cp-1", "cp-2", "cp-3", "cp-4", "cp-5"}, batches: []int{1, 1, 1, 1, 1}},
 		"control plane among workers": {
 			fleet: &fleet{}, hosts: slices.Insert(workers(8), 5, "cp-1", "cp-2"), batches: []int{1, 1, 2, 2, 1, 1, 2},
@@ -167,7 +174,7 @@ func TestWorkersAreEditedInBatchesOnceOneIsProved(t *testing.T) {
 
 func TestANodeGetsNothingButATestPod(t *testing.T) {
 	var started [][]canary.Stage
-	r := relay{startTestPod: func(_ context.Context, stages []canary.Stage, _ string) canary.Result {
+	r := relay{startTestPod: func(_ context.Context, _ string, stages []canary.Stage, _ string) canary.Result {
 		started = append(started, stages)
 		return canary.Result{Image: "private", Candidates: []string{"private"}}
 	}}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -45,7 +44,7 @@ type Command struct {
 	// MayBatch edits several workers at once, after the edit is proved on one. The far ends must ask their question.
 	MayBatch bool
 	// StartTestPod, if set, runs the canary for a node that cannot create pods.
-	StartTestPod canary.Runner
+	StartTestPod PodStarter
 	// Admit, if set, is called before each node or batch. Its error stops the rollout.
 	Admit func(context.Context) error
 	// OnUnverified, if set, is called for each node that keeps the edit without having verified it.

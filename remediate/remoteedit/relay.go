@@ -19,7 +19,7 @@ type relay struct {
 	console      console.Console
 	operator     txn.Operator
 	host         string
-	startTestPod canary.Runner
+	startTestPod PodStarter
 
 	preview txn.Shown
 	// These are what the node has said about its edit.

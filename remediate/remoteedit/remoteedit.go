@@ -86,6 +86,9 @@ func (t *tagged) Write(b []byte) (int, error) {
 
 // A NearEnd is the operator's end of the connection, as the node sees it.
 type NearEnd struct {
+	// Cluster identifies that of the node.
+	Cluster string
+
 	out    io.Writer
 	answer <-chan string
 	// asking is held during a request for a test pod, and guards podRequests.

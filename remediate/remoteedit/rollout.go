@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
@@ -42,6 +44,11 @@ type rollout struct {
 // [Command.MayBatch] are the exceptions.
 // After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
+	if !signal.Ignored(syscall.SIGHUP) { // a test pod catches it, which must not let the rollout go on without a terminal
+		var stop func()
+		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+		defer stop()
+	}
 	self, _ := os.Executable() // a node that needs it reports the error
 	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
 	client.Logins = sshnode.NewGate()
@@ -55,6 +62,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 
 func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 	r.seen, r.goesAlone = outputs{}, map[int]bool{}
+	if r.StartTestPod = r.StartTestPod.limited(); r.readOnly {
+		r.StartTestPod = nil
+	}
 	if r.readOnly && r.Brief { // a plan shows nothing before it has all previews
 		r.sessions = runAtOnce(r.sessions)
 	}
@@ -236,7 +246,7 @@ func (r *rollout) record(v *visit) error {
 		r.skipped = append(r.skipped, host)
 	case v.exit.Code == 0:
 		r.done = append(r.done, host)
-		if v.isWorker && (v.isVerified || v.latestPod == canary.Done) {
+		if v.isWorker && (v.isVerified || (v.wasDown && v.latestPod == canary.Done)) {
 			r.provedWorkers++
 		}
 	default:

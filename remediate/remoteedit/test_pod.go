@@ -18,14 +18,32 @@ import (
 // A podRequest follows the tag [testPod].
 type podRequest struct {
 	// Number tells a late answer to an earlier request from the answer to this one.
-	Number int
-	Node   string
-	Stages []canary.Stage
+	Number        int
+	Cluster, Node string
+	Stages        []canary.Stage
 }
 
 type podAnswer struct {
 	Number int
 	Steps  []canary.Step
+}
+
+// A PodStarter is a [canary.Runner] that also gets the identity of the node's cluster.
+type PodStarter func(ctx context.Context, cluster string, stages []canary.Stage, node string) canary.Result
+
+// maxTestPods is below the number of canaries beside which the prober skips another. A skipped pod would prove nothing.
+const maxTestPods = 4
+
+func (start PodStarter) limited() PodStarter {
+	if start == nil {
+		return nil
+	}
+	running := make(chan struct{}, maxTestPods)
+	return func(ctx context.Context, cluster string, stages []canary.Stage, node string) canary.Result {
+		running <- struct{}{}
+		defer func() { <-running }()
+		return start(ctx, cluster, stages, node)
+	}
 }
 
 // podStages are all that a node can ask for. They create one Deployment, and delete it.
@@ -36,7 +54,7 @@ func (n *NearEnd) StartTestPod(ctx context.Context, stages []canary.Stage, node 
 	n.asking.Lock()
 	defer n.asking.Unlock()
 	n.podRequests++
-	request, _ := json.Marshal(podRequest{n.podRequests, node, stages}) // it has only strings and a number
+	request, _ := json.Marshal(podRequest{Number: n.podRequests, Cluster: n.Cluster, Node: node, Stages: stages}) // it has only strings and a number
 	fmt.Fprintf(n.out, "%s%s\n", testPod, request)
 	for {
 		select {
@@ -46,7 +64,7 @@ func (n *NearEnd) StartTestPod(ctx context.Context, stages []canary.Stage, node 
 				return canary.Result{Node: node, Steps: answer.Steps}
 			}
 		case <-ctx.Done():
-			return skipped(stages, context.Cause(ctx).Error())
+			return canary.AllSkipped(stages, context.Cause(ctx).Error())
 		}
 	}
 }
@@ -60,11 +78,11 @@ func (r *relay) answerPodRequest(ctx context.Context, text string, stdin io.Writ
 	var result canary.Result
 	switch {
 	case r.startTestPod == nil:
-		result = skipped(stages, "neither this node nor the machine that started the edit has an administrator's kubeconfig for the cluster")
+		result = canary.AllSkipped(stages, "neither this node nor the machine that started the edit has an administrator's kubeconfig for the cluster")
 	case len(validation.IsDNS1123Subdomain(request.Node)) > 0:
-		result = skipped(stages, "the node's name is not valid")
+		result = canary.AllSkipped(stages, "the node's name is not valid")
 	default:
-		result = r.startTestPod(ctx, stages, request.Node)
+		result = r.startTestPod(ctx, request.Cluster, stages, request.Node)
 	}
 	if result.Left != "" {
 		r.console.Note("%s", result.LeftNote())
@@ -73,11 +91,4 @@ func (r *relay) answerPodRequest(ctx context.Context, text string, stdin io.Writ
 		r.latestPod = result.Step(canary.Ready).Outcome
 	}
 	return json.NewEncoder(stdin).Encode(podAnswer{request.Number, result.Steps})
-}
-
-func skipped(stages []canary.Stage, why string) (result canary.Result) {
-	for _, stage := range stages {
-		result.Steps = append(result.Steps, canary.Step{Stage: stage, Outcome: canary.Skipped, Detail: why})
-	}
-	return result
 }

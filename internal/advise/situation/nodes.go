@@ -69,15 +69,17 @@ func (r Run) nodeOf(m etcd.Member) string {
 	return cmp.Or(m.Node, address)
 }
 
-// isWorker prefers a node's own view, because a label can be missing or left over.
+// isWorker takes either a label or the node's own files as a sign of the control plane.
 func (r Run) isWorker(node string) bool {
-	for _, view := range append([]*collectors.Snapshot{r.Snapshot}, r.NodeViews...) {
-		if n, away := host.Nodes.One(view); away == nil && n.Name == node {
-			return !n.IsControlPlane()
-		}
-	}
 	listed, _ := cluster.NodeSummary.One(r.Snapshot)
 	controlPlane, members := r.nodes()
-	isServer := slices.Contains(slices.Concat(listed.ControlPlane, controlPlane, members), node)
-	return node != "" && len(listed.ControlPlane) > 0 && !listed.EtcdRole && !isServer
+	if node == "" || slices.Contains(slices.Concat(listed.ControlPlane, controlPlane, members), node) {
+		return false
+	}
+	for _, view := range append([]*collectors.Snapshot{r.Snapshot}, r.NodeViews...) {
+		if n, away := host.Nodes.One(view); away == nil && n.Name == node {
+			return n.IsWorker()
+		}
+	}
+	return len(listed.ControlPlane) > 0 && !listed.EtcdRole
 }

@@ -92,6 +92,14 @@ func (r Result) LeftNote() string {
 	return fmt.Sprintf("objects with the label %s may remain in namespace %s, until the next repair or probe: %s", collectors.CanaryLabel, r.Namespace, r.Left)
 }
 
+// AllSkipped returns the result of a probe that could not start.
+func AllSkipped(stages []Stage, why string) (result Result) {
+	for _, stage := range stages {
+		result.Steps = append(result.Steps, Step{Stage: stage, Outcome: Skipped, Detail: why})
+	}
+	return result
+}
+
 // A Runner runs some stages of the canary, on one node or, for "", on any.
 type Runner func(ctx context.Context, stages []Stage, node string) Result
 

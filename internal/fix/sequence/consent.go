@@ -56,6 +56,18 @@ func (c consent) compare(change txn.Shown, written consent) (d Difference) {
 	return d
 }
 
+// hasOnAnotherHost reports whether the very same change is confirmed for another host. The preview of a resumed step has
+// only the hosts that were interrupted.
+func (c consent) hasOnAnotherHost(change txn.Shown) bool {
+	for s := range c {
+		other := txn.Shown{Host: s.host, Binding: change.Binding}
+		if s.host != change.Host && len(change.Binding) > 0 && c.compare(other, nil) == Same {
+			return true
+		}
+	}
+	return false
+}
+
 // A previewer is the [txn.Operator] of a dry run, which asks nothing.
 type previewer struct {
 	consent consent
@@ -108,6 +120,9 @@ func (d *deputy) Confirm(ctx context.Context) bool {
 		return false
 	}
 	difference := d.runner.confirmed[d.step].compare(change, d.runner.written)
+	if d.isUnseen && difference == Unshown && d.runner.confirmed[d.step].hasOnAnotherHost(change) {
+		difference = Same
+	}
 	if d.isUnseen && d.isRecipe { // its guards and its limit on pauses stand in for a preview
 		difference = Same
 	}

@@ -38,11 +38,6 @@ func (x *Proof) addFindings(rep *report.Report, p report.Problem) {
 	for _, also := range p.Also {
 		x.Causes = append(x.Causes, find(also.Check, also.Target, p.Condition))
 	}
-	for i, cause := range x.Causes {
-		if f := rep.Find(cause.Check, cause.Target); x.IsOfNodes && f.Viewpoint != "" && f.Status == checks.Info && !cause.IsChange && !cause.Logged {
-			x.Causes[i].Summary = f.Summary
-		}
-	}
 	var others []Finding
 	for _, s := range p.Symptoms {
 		f := find(s.Check, s.Target, s.Condition)

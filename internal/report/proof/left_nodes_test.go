@@ -29,20 +29,23 @@ func brokenFrom(first int) func(*report.Report) {
 }
 
 func TestFixedNeedsAllNodesWithTheFault(t *testing.T) {
-	x := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 1, function.Fails).with(brokenFrom(1)).with(func(r *report.Report) {
-		p := &r.Problems[0]
-		p.Target, r.Functions[0].Evidence[0].Target = cniOf(1), cniOf(1)
-		for n := 2; n <= 200; n++ {
-			p.Also = append(p.Also, report.Also{Check: "cni", Target: cniOf(n)})
-		}
-	}).proof(t)
+	before := at(-time.Minute).problem("bad-cni", "cni").stuckOn(1, 1, function.Fails).with(brokenFrom(1))
+	before.Problems[0].Target, before.Functions[0].Evidence[0].Target = cniOf(1), cniOf(1)
+	step := report.Remedy{Nodes: before.Viewpoints}
+	x := OfRepair(&before.Report, before.Problems[0], report.Repair{Steps: []report.Remedy{step}, Plan: &report.Plan{Steps: []int{0}}})
+	after := func(firstLeft int) *state { return at(time.Minute).with(brokenFrom(firstLeft)) }
+
 	started := startedOn(worker(1), worker(2), worker(3))
-	expect(t, "all are repaired", x, at(time.Minute).with(brokenFrom(201)), Fixed, "new pods start", started...)
-	expect(t, "no pod waits on the others", x, at(time.Minute).with(brokenFrom(9)), Improved, "gone on 8 nodes, and is left on 192", started...)
+	expect(t, "all are repaired", x, after(201), Fixed, "new pods start", started...)
+	expect(t, "no pod waits on the others", x, after(9), Improved, "gone on 8 nodes, and is left on 192", started...)
 
 	failed := canaryUpTo(canary.Ready, canary.Failed)
 	failed.Node = worker(200)
-	expect(t, "the test pod is on another node", x, at(time.Minute).with(brokenFrom(200)), Improved, "is left on 1: w-200", failed)
+	expect(t, "the first test pod is on another node", x, after(200), Improved, "is left on 1: w-200", failed, started[0])
+	expect(t, "no pod was seen to start", x, after(200), NotFixed, "is left on 1: w-200", failed)
 	failed.Node = worker(1)
-	expect(t, "the repair does not help", x, at(time.Minute).with(brokenFrom(9)), NotFixed, "failed", failed)
+	expect(t, "the repair does not help", x, after(9), NotFixed, "is left on 192", failed, started[1])
+
+	unreached := after(9).with(func(r *report.Report) { r.Findings, r.Viewpoints = r.Findings[1:], r.Viewpoints[1:] })
+	expect(t, "a repaired node is not reached", x, unreached, CannotTell, "gone on 7 nodes", started...)
 }

@@ -104,8 +104,15 @@ func (x Proof) Judge(seen Observation) Result {
 		x.testStandbys(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
 	restored := x.allowForStopgap(tests)
-	tests = x.withLeftNodes(tests, seen)
+	var nodes nodeCount
+	if x.IsOfNodes {
+		nodes = x.countNodes(seen)
+	}
+	tests = nodes.allowFor(tests, seen)
 	r := Result{Tests: tests}
+	if nodes.isPartial() {
+		r.Evidence = []string{nodes.String()}
+	}
 	switch {
 	case r.has(Fails):
 		r.decide(NotFixed, Fails)

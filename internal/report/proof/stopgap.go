@@ -15,6 +15,7 @@ import (
 // and the API server beside that member stays slow. So every API server is tested.
 func OfRepair(rep *report.Report, p report.Problem, repair report.Repair) Proof {
 	x := Of(rep, p)
+	x.addQuietNodes(rep, p, repair)
 	x.IsStopgap = isStopgap(repair)
 	if !x.IsStopgap || p.Budget == nil {
 		return x
