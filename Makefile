@@ -196,9 +196,10 @@ docs:
 golden:
 	$(GO) test $(LIGHT) ./internal/integration -run TestGolden -update
 
-## Regenerate the table of kubeadm's output from each version on conda-forge, and test the model against them all.
+## Regenerate the table of kubeadm's output from each version on conda-forge and from the lab's newest, and test the model against them all.
 .PHONY: kubeadm-table
 kubeadm-table:
+	cd lab && $(GO) run ./cmd/lab kubeadm install 1.$$($(GO) list -m -f '{{.Version}}' k8s.io/kubernetes | cut -d. -f2)
 	$(GO) test ./collectors/kubeadm -run TestTable -update
 	$(GO) test ./collectors/kubeadm -update
 

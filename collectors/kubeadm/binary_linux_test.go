@@ -1,6 +1,7 @@
 package kubeadm
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -21,12 +22,12 @@ type release struct{ minor, patch int }
 func (r release) String() string { return fmt.Sprintf("1.%d.%d", r.minor, r.patch) }
 
 // releases returns those that conda-forge has, from the oldest of the table on. Without -update it returns only the
-// first and the last, since each is a download of 60 MB.
+// first and the last, since each is a download of 60 MB. With -update it adds the newest, which the lab compiles.
 func releases(t *testing.T) []release {
 	tier.Need(t, tier.Upstream)
 	all := []release{{29, 4}, {30, 3}, {31, 4}, {32, 3}, {33, 4}, {34, 3}}
 	if *update {
-		return all
+		return append(all, release{newest, 0})
 	}
 	return []release{all[0], all[len(all)-1]}
 }
@@ -36,6 +37,14 @@ func (r release) binary(t *testing.T) string {
 	t.Helper()
 	cache, err := os.UserCacheDir()
 	must(t, err)
+	if r.minor == newest {
+		labCache := cmp.Or(os.Getenv("KTRIAGE_LAB_CACHE"), filepath.Join(cache, "ktriage-lab"))
+		compiled, _ := filepath.Glob(filepath.Join(labCache, fmt.Sprintf("kubernetes-v1.%d.*", newest), "kubeadm"))
+		if len(compiled) == 0 {
+			t.Fatalf("kubeadm 1.%d is not compiled: run lab kubeadm install 1.%[1]d", newest)
+		}
+		return compiled[0]
+	}
 	cache = filepath.Join(cache, "ktriage-kubeadm")
 	program := filepath.Join(cache, "kubeadm-"+r.String())
 	if _, err := os.Stat(program); err == nil {
@@ -96,4 +105,12 @@ kubernetesVersion: v%s
 		}
 	}
 	return written
+}
+
+// oldestAPI returns the oldest version of kubeadm.k8s.io that the release reads.
+func (r release) oldestAPI() string {
+	if r.minor >= 37 {
+		return "v1beta4"
+	}
+	return "v1beta3"
 }

@@ -67,7 +67,7 @@ etcd: {local: {imageTag: 3.6.4-0, extraArgs: [{name: snapshot-count, value: "500
 	}
 	for _, r := range releases(t) {
 		for _, c := range cases {
-			if c.api == "v1beta4" && r.minor < 31 {
+			if (c.api == "v1beta4" && r.minor < 31) || c.api < r.oldestAPI() {
 				continue
 			}
 			t.Run(r.String()+"/"+c.name, func(t *testing.T) {

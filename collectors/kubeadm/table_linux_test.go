@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/cmdline"
 )
 
-// unpackaged turns the rows of the last packaged release into those of a later minor version. It was written from
+// unpackaged turns the rows of the last packaged release into those of a version before the newest. It was written from
 // cmd/kubeadm/app: phases/controlplane/{manifests,volumes}.go, phases/etcd/local.go and componentconfigs/kubelet.go.
 func unpackaged(last []row, minor int) []row {
 	return slices.DeleteFunc(slices.Clone(last), func(r row) bool { return minor >= 36 && r.kind == mountRow && r.name == "flexvolume-dir" })
@@ -36,8 +36,12 @@ func TestTable(t *testing.T) {
 		}
 	}
 	var written []row
-	packaged := releases(t)
-	for _, r := range packaged {
+	last := oldest
+	for _, r := range releases(t) {
+		for last++; *update && last < r.minor; last++ {
+			add(last, unpackaged(written, last))
+		}
+		last = r.minor
 		written = r.rows(t)
 		add(r.minor, written)
 		if *update {
@@ -58,9 +62,6 @@ func TestTable(t *testing.T) {
 	}
 	if !*update {
 		return
-	}
-	for minor := packaged[len(packaged)-1].minor + 1; minor <= newest; minor++ {
-		add(minor, unpackaged(written, minor))
 	}
 	slices.SortFunc(all, func(a, b span) int {
 		return cmp.Or(cmp.Compare(a.program, b.program), cmp.Compare(a.kind, b.kind), cmp.Compare(a.name, b.name), a.from-b.from)
@@ -88,8 +89,8 @@ networking:
 	general := strings.NewReplacer("marked-cluster", "{cluster}", "/marked-certs", "{certs}", "/marked-data", "{data}",
 		"marked.example", "{domain}", "10.111.0.0/16", "{services}", "10.222.0.0/16", "{pods}", "marked-node", "{node}",
 		"//192.0.2.1", "//{host}", "192.0.2.1", "{address}", "16443", "{port}", "//127.0.0.1", "//{loopback}").Replace
-	without := r.manifests(t, "v1beta3", configuration, node)
-	for program, b := range r.manifests(t, "v1beta3", configuration+"\n  podSubnet: 10.222.0.0/16", node) {
+	without := r.manifests(t, r.oldestAPI(), configuration, node)
+	for program, b := range r.manifests(t, r.oldestAPI(), configuration+"\n  podSubnet: 10.222.0.0/16", node) {
 		m, always := host.ParseManifest(program, b), cmdline.Values(host.ParseManifest(program, without[program]).Args)
 		for name, value := range cmdline.Values(m.Args) {
 			kind := flagRow
