@@ -33,6 +33,7 @@ type Report struct {
 		Distribution string `json:"distribution"`
 		Evidence     string `json:"evidence"`
 		Means        string `json:"means"`
+		Version      string `json:"version"`
 	} `json:"cluster"`
 
 	Status   string    `json:"status"`

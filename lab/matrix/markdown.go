@@ -34,6 +34,7 @@ func Markdown(results []Result, v build.Versions, run string) string {
 	source := "Measured by `" + command + "`"
 	if len(results) > 0 && results[0].Report.Recorded {
 		source = "Replayed from captures by `lab matrix -from`"
+		v.Kubernetes = recordedVersion(results)
 	}
 
 	var b strings.Builder
@@ -195,4 +196,14 @@ func list(problems []Problem) string {
 // cell keeps a text from ending its cell.
 func cell(s string) string {
 	return strings.NewReplacer("|", `\|`, "\n", " ", "<", "&lt;").Replace(s)
+}
+
+// recordedVersion returns the Kubernetes of the captures, which may be older than the lab's.
+func recordedVersion(results []Result) string {
+	for _, r := range results {
+		if version := r.Report.Cluster.Version; version != "" && r.Report.Cluster.Distribution == "kubeadm" {
+			return version
+		}
+	}
+	return "of the clean cluster's version"
 }

@@ -89,7 +89,7 @@ func (m *maker) meta(ns, name string, managers ...string) metav1.ObjectMeta {
 	out := metav1.ObjectMeta{Namespace: ns, Name: name, UID: types.UID(fmt.Sprintf("%08x-0000-4000-8000-%012x", len(name), hash(ns+"/"+name))), ResourceVersion: "900000", CreationTimestamp: at}
 	for _, w := range managers {
 		out.ManagedFields = append(out.ManagedFields, metav1.ManagedFieldsEntry{Manager: w, Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: "v1", Time: &at,
-			FieldsType: "FieldsV1", FieldsV1: &metav1.FieldsV1{Raw: []byte(owned)}})
+			FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(owned)})
 	}
 	return out
 }
