@@ -37,7 +37,7 @@ func barePodSpec() corev1.PodSpec {
 	c.Command = []string{"/busybox", "sh", "-ec", fmt.Sprintf(`cd /data; : >ready; /busybox mkfifo pipe; /busybox httpd -f -p %d &
 		exec /busybox dd if=/dev/zero bs=128M count=1 1<>pipe`, webPort)}
 	c.ReadinessProbe = &corev1.Probe{PeriodSeconds: 1, FailureThreshold: 1, TimeoutSeconds: 3}
-	c.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: "/ready", Port: intstr.FromInt(webPort)}
+	c.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: "/ready", Port: intstr.FromInt32(webPort)}
 	return spec
 }
 
