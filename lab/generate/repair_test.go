@@ -54,7 +54,7 @@ func TestReadFaults(t *testing.T) {
 		{"https://example.org/page", "the manual", "source must be a URL"},
 		{"nodes: 1", "nodes: 2", "nodes must be 1 or 3"},
 		{"repairable: false\n", "", "repairable must be"},
-		{"cp-1", "cp-2", "item 1 of run: node must be one of cp-1, all, workstation"},
+		{"cp-1", "cp-2", "item 1 of run: node must be one of cp-1, all, apps, app-1, workstation"},
 		{"script: undo", "script: if true", "syntax error"},
 		{"[{node: all, script: undo}]", "[]", "undo has no script"},
 	} {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 )
@@ -51,5 +53,12 @@ func TestFact(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
+	}
+}
+
+func TestTheCgroupNoticeIsNoEvidence(t *testing.T) {
+	got := latestWarnings([]*corev1.Event{{Reason: "CgroupV1", Message: "cgroup v1 detected"}})
+	if len(got) != 1 || got[0] != "no Warning events" {
+		t.Errorf("got %q, want no Event", got)
 	}
 }
