@@ -131,7 +131,7 @@ func (a *app) fixCNI() *cobra.Command {
 	return a.nodeCommand(&cobra.Command{
 		Use:   string(edit.CNI),
 		Short: "Move out a leftover CNI configuration, or free leaked pod addresses",
-		Long: `The container runtime loads only the first file of its CNI directory.
+		Long: `containerd loads only the first file of its CNI directory.
 --remove-leftover moves that file into the journal if it cannot work and the
 next one can. If Cilium has renamed the next one, it is brought back.
 

@@ -38,7 +38,11 @@ func Markdown(results []Result, v build.Versions, run string) string {
 	}
 
 	var b strings.Builder
-	fmt.Fprintf(&b, introduction, title, source, v.Kubernetes, v.Etcd, v.Kwok, Summary(results))
+	programs := "etcd " + v.Etcd
+	if v.Kubernetes != "" {
+		programs = "Kubernetes " + v.Kubernetes + " and " + programs
+	}
+	fmt.Fprintf(&b, introduction, title, source, programs, v.Kwok, Summary(results))
 	writeLongestRun(&b, results)
 	writeShortfalls(&b, results, repairs)
 	if run != "" || livedIn {
@@ -138,7 +142,7 @@ func (r Result) stillReports(check string) bool {
 const introduction = `## %s
 
 %s.
-The cluster ran Kubernetes %s and etcd %s, with kubelets simulated by kwok %s.
+The cluster ran %s, with kubelets simulated by kwok %s.
 
 %s
 `
@@ -198,12 +202,12 @@ func cell(s string) string {
 	return strings.NewReplacer("|", `\|`, "\n", " ", "<", "&lt;").Replace(s)
 }
 
-// recordedVersion returns the Kubernetes of the captures, which may be older than the lab's.
+// recordedVersion returns the Kubernetes of the captures, which may be older than the lab's. Without an API server, they do not show it.
 func recordedVersion(results []Result) string {
 	for _, r := range results {
 		if version := r.Report.Cluster.Version; version != "" && r.Report.Cluster.Distribution == "kubeadm" {
 			return version
 		}
 	}
-	return "of the clean cluster's version"
+	return ""
 }
