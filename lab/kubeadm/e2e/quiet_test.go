@@ -40,6 +40,9 @@ func TestQuiet(t *testing.T) {
 	must(t, lab.CreateWorkload(ctx))
 	watches := watchAll(t, lab)
 	runs := slices.Concat(doctorRuns(lab), probeRuns(lab), scheduledRuns(lab))
+	if len(lab.Workers) > 0 {
+		runs = append(runs, command("worker", lab.Workers[0], "doctor"))
+	}
 	seconds := map[string][]float64{}
 	restarted := !*restart
 	logCost := costLogger(t, watches)
