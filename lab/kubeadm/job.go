@@ -51,7 +51,7 @@ func (l *Lab) loadKtriageImage(ctx context.Context) error {
 	if err := i.save(archive); err != nil {
 		return err
 	}
-	return each(l.Nodes, func(m Machine) error { return m.importImage(ctx, archive) })
+	return each(l.AllNodes(), func(m Machine) error { return m.importImage(ctx, archive) })
 }
 
 // UpgradeChart is the workstation's command that installs or upgrades the release of [Lab.InstallChart].
