@@ -127,12 +127,8 @@ func playIncidents(ctx context.Context, grader generate.IncidentGrader, s trial.
 	run := trial.Run[generate.Fault, trial.Outcome]{Selection: s, Store: grader.Store, Builds: builds, Retry: trial.Outcome.LacksResult, Log: os.Stdout}
 	var errs []error
 	for _, isLarge := range []bool{false, true} {
-		sites := trial.Pool(labs)
-		if isLarge {
-			sites = sites[:min(1, labs)]
-		}
 		var graders []trial.Grader[generate.Fault, trial.Outcome]
-		for _, site := range sites {
+		for _, site := range sitesFor(isLarge, labs) {
 			g := grader
 			g.Site = site
 			g.List = slices.DeleteFunc(slices.Clone(grader.List), func(f generate.Fault) bool { return f.Draw(grader.Seed).IsLarge() != isLarge })

@@ -82,7 +82,7 @@ func (f *firstRepairs) run(ctx context.Context, common trialFlags, wait time.Dur
 	var all []*generate.Results
 	var errs []error
 	for _, s := range series {
-		sites := sitesFor(s.Nodes, labs)
+		sites := sitesFor(s.Nodes > 1, labs)
 		if f.nodes != 0 && f.nodes != s.Nodes { // the table still has its results
 			sites = nil
 		}

@@ -112,10 +112,10 @@ func writePage(file, page string) error {
 	return os.WriteFile(file, []byte(page), 0o644)
 }
 
-// sitesFor returns the sites for clusters of a size. Two clusters of three nodes would starve each other.
-func sitesFor(nodes, labs int) []*trial.Site {
+// sitesFor returns the sites for clusters of a size. Two clusters of several nodes would starve each other.
+func sitesFor(isLarge bool, labs int) []*trial.Site {
 	sites := trial.Pool(labs)
-	if nodes > 1 {
+	if isLarge {
 		return sites[:min(1, labs)]
 	}
 	return sites
