@@ -7,7 +7,7 @@ import (
 )
 
 // crictlVersion is the version that crictl/go.mod requires.
-const crictlVersion = "v1.37.0"
+const crictlVersion = "v1.38.0"
 
 // NodeBinaries are the programs of a kubeadm node that neither Debian nor conda-forge has in a recent version.
 type NodeBinaries struct {
