@@ -22,12 +22,21 @@ const (
 	skipped action = "skip"
 )
 
+// An outputType tells the lines of t.Error and t.Fatal from others.
+type outputType string
+
+const (
+	errorLine     outputType = "error"
+	errorContinue outputType = "error-continue"
+)
+
 type event struct {
-	Action  action
-	Package string
-	Test    string
-	Output  string
-	Elapsed float64
+	Action     action
+	Package    string
+	Test       string
+	Output     string
+	OutputType outputType
+	Elapsed    float64
 }
 
 func main() {

@@ -11,10 +11,14 @@ import (
 // slowSeconds is the duration from which a passing test is listed.
 const slowSeconds = 5
 
+// reasonLines is how much of a failed subtest's errors is repeated after its top-level test.
+const reasonLines = 4
+
 // summarize prints what "go test" prints without -v, and the slow tests.
 func summarize(w io.Writer, r io.Reader) error {
-	running := map[string][]string{} // output, by package and test
-	subtests := map[string]string{}  // that failed, by package and top-level test
+	running := map[string][]string{}    // output, by package and test
+	subtests := map[string]string{}     // that failed, by package and top-level test
+	errorLines := map[string][]string{} // by package and test
 	err := read(r, func(e event) {
 		name := e.Package + " " + e.Test
 		switch {
@@ -25,9 +29,10 @@ func summarize(w io.Writer, r io.Reader) error {
 		case e.Action == failed:
 			fmt.Fprint(w, strings.Join(running[name], ""))
 			if parent, _, ok := strings.Cut(e.Test, "/"); ok {
-				subtests[e.Package+" "+parent] += " " + e.Test
+				reason := errorLines[name][:min(len(errorLines[name]), reasonLines)]
+				subtests[e.Package+" "+parent] += "    failed subtest " + e.Test + "\n" + strings.Join(reason, "")
 			} else if list := subtests[name]; list != "" { // their output can be far above
-				fmt.Fprintf(w, "    failed subtests:%s\n", list)
+				fmt.Fprint(w, list)
 			}
 			delete(running, name)
 		case e.Action == passed || e.Action == skipped:
@@ -37,6 +42,9 @@ func summarize(w io.Writer, r io.Reader) error {
 			delete(running, name)
 		case !strings.HasPrefix(e.Output, "=== "):
 			running[name] = append(running[name], e.Output)
+			if e.OutputType == errorLine || e.OutputType == errorContinue {
+				errorLines[name] = append(errorLines[name], e.Output)
+			}
 		}
 	})
 	// A test that timed out or crashed its process has no closing event.

@@ -27,12 +27,13 @@ func TestSkips(t *testing.T) {
 }
 
 func TestAFailedTestNamesItsFailedSubtests(t *testing.T) {
-	log := events("TestA/x/y", "got 1", failed) + events("TestA/z", "", passed) + events("TestA", "--- FAIL: TestA", failed)
+	const failure = `{"Action":"output","Package":"p","Test":"TestA/x/y","Output":"got 1\n","OutputType":"error"}` + "\n"
+	log := failure + events("TestA/x/y", "--- FAIL: TestA/x/y", failed) + events("TestA/z", "", passed) + events("TestA", "--- FAIL: TestA", failed)
 	var got strings.Builder
 	if err := summarize(&got, strings.NewReader(log)); err != nil {
 		t.Fatal(err)
 	}
-	if want := "got 1\n--- FAIL: TestA\n    failed subtests: TestA/x/y\n"; got.String() != want {
+	if want := "got 1\n--- FAIL: TestA/x/y\n--- FAIL: TestA\n    failed subtest TestA/x/y\ngot 1\n"; got.String() != want {
 		t.Errorf("got %q, want %q", got.String(), want)
 	}
 }
