@@ -39,7 +39,7 @@ const eolSource = "kubernetes.io/releases"
 
 // endOfLife returns when the community stops patching a minor version. Source:
 // kubernetes.io/releases, and data/releases/eol.yaml of kubernetes/website for
-// those that have ended, as of November 2026.
+// those that have ended, as of January 2027.
 func endOfLife(minor int) (time.Time, bool) {
 	switch minor {
 	case 30:
@@ -58,6 +58,8 @@ func endOfLife(minor int) (time.Time, bool) {
 		return time.Date(2027, 6, 28, 0, 0, 0, 0, time.UTC), true
 	case 37:
 		return time.Date(2027, 10, 28, 0, 0, 0, 0, time.UTC), true
+	case 38:
+		return time.Date(2028, 2, 28, 0, 0, 0, 0, time.UTC), true
 	}
 	return time.Time{}, false
 }
