@@ -45,7 +45,8 @@ type nodeCount struct{ repaired, left []string }
 // countNodes leaves out the nodes whose state is not known.
 func (x Proof) countNodes(seen Observation) (count nodeCount) {
 	for _, f := range x.Causes {
-		if f.Viewpoint == "" || !x.isTested(f) {
+		isOnItsNode := x.IsOfNodes || f.Target.Component == collectors.Host
+		if f.Viewpoint == "" || !isOnItsNode || !x.isTested(f) {
 			continue
 		}
 		isUnchanged := f.Summary != "" && seen.Report.Find(f.Check, f.Target).Summary == f.Summary
@@ -67,7 +68,11 @@ func (x Proof) countNodes(seen Observation) (count nodeCount) {
 func (c nodeCount) isPartial() bool { return len(c.repaired) > 0 && len(c.left) > 0 }
 
 func (c nodeCount) String() string {
-	return fmt.Sprintf("the fault is gone on %s, and is left on %d: %s", checks.Count(len(c.repaired), "node"), len(c.left), checks.List(c.left, maxNodes))
+	left := checks.List(c.left, maxNodes)
+	if !c.isPartial() {
+		return fmt.Sprintf("the fault is left on %s: %s", checks.Count(len(c.left), "node"), left)
+	}
+	return fmt.Sprintf("the fault is gone on %s, and is left on %d: %s", checks.Count(len(c.repaired), "node"), len(c.left), left)
 }
 
 // allowFor keeps a partial repair from passing. If pods start on the repaired nodes, it excuses what the others explain.

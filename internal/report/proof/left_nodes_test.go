@@ -46,6 +46,27 @@ func TestFixedNeedsAllNodesWithTheFault(t *testing.T) {
 	failed.Node = worker(1)
 	expect(t, "the repair does not help", x, after(9), NotFixed, "is left on 192", failed, started[1])
 
+	expect(t, "no node is repaired", x, after(1), NotFixed, "the fault is left on 200 nodes", failed)
+
 	unreached := after(9).with(func(r *report.Report) { r.Findings, r.Viewpoints = r.Findings[1:], r.Viewpoints[1:] })
 	expect(t, "a repaired node is not reached", x, unreached, CannotTell, "gone on 7 nodes", started...)
+}
+
+func TestNodesAreCountedForAFaultThatStopsNoPod(t *testing.T) {
+	wrongFrom := func(first int) func(*report.Report) {
+		return func(r *report.Report) {
+			brokenFrom(first)(r)
+			for i, f := range r.Findings {
+				if f.Status == checks.Info {
+					r.Findings[i].Status = checks.Warning
+				}
+			}
+		}
+	}
+	before := at(-time.Minute).with(wrongFrom(1))
+	p := report.Problem{ID: "bad-cni", Check: "cni", Target: cniOf(1), Status: checks.Warning}
+	for n := 2; n <= 200; n++ {
+		p.Also = append(p.Also, report.Also{Check: "cni", Target: cniOf(n)})
+	}
+	expect(t, "eight are repaired", Of(&before.Report, p), at(time.Minute).with(wrongFrom(9)), NotFixed, "gone on 8 nodes, and is left on 192")
 }

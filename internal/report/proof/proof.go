@@ -47,7 +47,7 @@ type Proof struct {
 	Functions []function.Function `json:"functions,omitempty"`
 	// Nodes are those on which pods did not start, if they did on others.
 	Nodes []string `json:"nodes,omitempty"`
-	// StuckNodes are those that the report listed as starting no pods. It lists only a few. ExcusedNodes have another fault.
+	// StuckNodes are those that the report listed as starting no pods. ExcusedNodes have another fault.
 	StuckNodes   []string `json:"stuckNodes,omitempty"`
 	ExcusedNodes []string `json:"excusedNodes,omitempty"`
 	// IsOfNodes says that the problem itself kept pods from starting, on some nodes or on all.

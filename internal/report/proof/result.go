@@ -104,11 +104,10 @@ func (x Proof) Judge(seen Observation) Result {
 		x.testStandbys(seen), x.testGrowth(seen))
 	slices.SortStableFunc(tests, func(a, b Test) int { return int(a.Kind - b.Kind) })
 	restored := x.allowForStopgap(tests)
-	var nodes nodeCount
+	nodes := x.countNodes(seen)
 	if x.IsOfNodes {
-		nodes = x.countNodes(seen)
+		tests = nodes.allowFor(tests, seen)
 	}
-	tests = nodes.allowFor(tests, seen)
 	r := Result{Tests: tests}
 	if nodes.isPartial() {
 		r.Evidence = []string{nodes.String()}
@@ -116,6 +115,9 @@ func (x Proof) Judge(seen Observation) Result {
 	switch {
 	case r.has(Fails):
 		r.decide(NotFixed, Fails)
+		if !nodes.isPartial() && len(nodes.left) > 1 {
+			r.Evidence = append(r.Evidence, nodes.String())
+		}
 		r.Remaining = x.explain(tests, seen.Report)
 		r.IsCauseGone = r.Remaining != nil && r.Remaining.ID != x.ID && !slices.ContainsFunc(tests, isOpenCause)
 	case r.has(Pending), r.has(Unseen):
