@@ -9,12 +9,9 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/place"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
-
-// mostCovered is the most instances that one repair covers, unless the run has visited their nodes. It is the largest etcd
-// cluster that its documentation advises.
-const mostCovered = 7
 
 // cover extends the repairs of the subject to the other targets that have the same problem.
 func (p planner) cover(steps []advice.Step) []advice.Step {
@@ -44,7 +41,7 @@ func (p planner) otherInstances() (others []checks.Finding) {
 		siblings = setup.OnOtherNodes(subject, p.run.Findings)
 	}
 	for _, f := range siblings {
-		isCovered := len(siblings) < mostCovered || f.Viewpoint != ""
+		isCovered := len(siblings) < kube.MaxControlPlane || f.Viewpoint != "" // more than that only if the run has visited their nodes
 		if isCovered && f.Check == subject.Check && (f.Status.Bad() || f.Status == subject.Status) {
 			others = append(others, f)
 		}

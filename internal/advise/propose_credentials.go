@@ -46,13 +46,17 @@ func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 	var repairs []checks.Remedy
 	var plans []*pki.Plan
 	var evidence string
+	var workers []string // whose certificates the cluster must sign
 	isAboutFile := false
 	for _, ofNode := range r.credentialsByNode() {
-		remedy, cause, found := r.repairOfNode(r.linked(link.RepairCredential, ofNode, problem))
-		if found {
-			remedy.Then = len(repairs) > 0
-			repairs = append(repairs, remedy)
-			plans = append(plans, cause.Fault.Plan)
+		if remedy, cause, found := r.repairOfNode(r.linked(link.RepairCredential, ofNode, problem)); found {
+			if cause.Fault.Problem == drift.NeedsSigner {
+				workers = append(workers, cause.Nodes[0])
+			} else {
+				remedy.Then = len(repairs) > 0
+				repairs = append(repairs, remedy)
+				plans = append(plans, cause.Fault.Plan)
+			}
 			evidence = cmp.Or(evidence, cause.evidence())
 		}
 		isSubject := func(d drift.Drift) bool { return isAboutRepairable(problem.Root, d) }
@@ -61,6 +65,11 @@ func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 	isByHand := func(r checks.Remedy) bool { return !hasEdit(r) }
 	if renewal, isEnough := repair.Renewal(plans); isEnough && !slices.ContainsFunc(repairs, isByHand) {
 		repairs = []checks.Remedy{renewal}
+	}
+	if len(workers) > 0 { // last, because it needs a control plane that works
+		signing := r.signByCluster(workers)
+		signing.Then = len(repairs) > 0
+		repairs = append(repairs, signing)
 	}
 	if len(repairs) > 0 {
 		grounds := advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}
@@ -94,6 +103,7 @@ func isAboutRepairable(f checks.Finding, d drift.Drift) bool {
 
 // repairOfNode returns the repair for the linked credentials of one node, and the credential that decides it.
 // A lost CA comes first. A rotation comes next, unless the problem names a file that ktriage can write.
+// A worker's expired certificate has no repair of its own, because all workers share one.
 func (r Run) repairOfNode(linked []linkedDrift) (_ checks.Remedy, cause linkedDrift, found bool) {
 	var rotations, writable []linkedDrift
 	for _, d := range linked {
@@ -101,7 +111,7 @@ func (r Run) repairOfNode(linked []linkedDrift) (_ checks.Remedy, cause linkedDr
 		case drift.LostCA:
 			return repair.RestoreCA(d.Nodes[0], d.Fault.Authority), d, true
 		case drift.NeedsSigner:
-			return r.signByCluster(d.Nodes[0]), d, true
+			return checks.Remedy{}, d, true
 		case drift.RotatingCA:
 			rotations = append(rotations, d)
 		default:
@@ -122,16 +132,20 @@ func (r Run) repairOfNode(linked []linkedDrift) (_ checks.Remedy, cause linkedDr
 	return remedy, cause, found
 }
 
-// signByCluster returns the repair of a worker's certificate. It takes both the API server and the node, so a run on
-// the worker itself can apply it only with a working kubeconfig.
-func (r Run) signByCluster(node string) checks.Remedy {
+// signByCluster returns the repair of workers' certificates. It takes both the API server and the node, so a run on
+// a worker itself can apply it only with a working kubeconfig.
+func (r Run) signByCluster(nodes []string) checks.Remedy {
 	local, away := host.Nodes.One(r.Snapshot)
 	_, silent := cluster.Version.One(r.Snapshot)
-	isLocal := away == nil && local.Name == node && r.Views == nil
+	isLocal := away == nil && slices.Equal(nodes, []string{local.Name}) && r.Views == nil
 	if isLocal && silent == nil {
-		return repair.SignByCluster(node, "")
+		return repair.SignByCluster(nodes, nil)
 	}
-	remedy := repair.SignByCluster(node, cmp.Or(r.Logins[node], node))
+	var logins []string
+	for _, node := range nodes {
+		logins = append(logins, cmp.Or(r.Logins[node], node))
+	}
+	remedy := repair.SignByCluster(nodes, logins)
 	if isLocal {
 		remedy.Title, remedy.Where = "on a machine that has an administrator's kubeconfig, "+remedy.Title, effect.Described
 	}

@@ -28,19 +28,19 @@ func (a *app) fixKubeletCertificate() *cobra.Command {
 	f := new(editFlags)
 	cmd := &cobra.Command{
 		Use:   edit.KubeletCertificate,
-		Short: "Replace the expired client certificate of a worker's kubelet",
+		Short: "Replace the expired client certificates of workers' kubelets",
 		Long: `Have the cluster sign the kubelet's client certificate again, install it and
 restart the kubelet. The node needs no CA key, and no private key is sent.
 
-It needs a kubeconfig that may approve CertificateSigningRequests. Name one
-node with --ssh, or run it as root on the node.
+It needs a kubeconfig that may approve CertificateSigningRequests. Name the
+nodes with --ssh, or run it as root on a node. Valid certificates are skipped.
 
 ` + editExitCodes,
 		Example:           "  ktriage fix kubelet-certificate --ssh=worker-1",
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	f.addCluster(cmd)
-	cmd.Flags().StringSliceVar(&f.hosts, "ssh", nil, "renew the certificate of this `host`, with ssh and sudo -n")
+	cmd.Flags().StringSliceVar(&f.hosts, "ssh", nil, "renew the certificates of these `hosts`, one at a time, with ssh and sudo -n")
 	f.addPeer(cmd.Flags())
 	return a.withAction(cmd, f)
 }

@@ -13,22 +13,21 @@ import (
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/kubeletcert"
+	"github.com/ktriage/ktriage/remediate/remoteedit"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 const kubeadmPKI = "/etc/kubernetes/pki"
 
-var errSeveralHosts = usererr.Usagef("expected at most one host for --ssh")
-
 func (x *Fixer) renewAdminCertificate(ctx context.Context, renewal *edit.AdminRenewal) error {
 	if len(x.hosts) > 1 {
-		return errSeveralHosts
+		return usererr.Usagef("expected at most one host for --ssh")
 	}
 	sign := func(ctx context.Context, der []byte) ([]byte, error) {
 		if len(x.hosts) == 0 {
 			return signAdminCert(kubeadmPKI, der, x.Now())
 		}
-		return askOverSSH(ctx, x.hosts[0], edit.AdminCertificate, "--sign="+base64.StdEncoding.EncodeToString(der))
+		return askOverSSH(edit.AdminCertificate, "--sign="+base64.StdEncoding.EncodeToString(der))(ctx, x.hosts[0])
 	}
 	if renewal.ToSign != nil {
 		der, err := sign(ctx, renewal.ToSign)
@@ -60,9 +59,6 @@ func currentUser(kube *run.Kubeconfig) (*clientcmdapi.AuthInfo, error) {
 }
 
 func (x *Fixer) renewKubeletCertificate(ctx context.Context, renewal *edit.KubeletRenewal) error {
-	if len(x.hosts) > 1 {
-		return errSeveralHosts
-	}
 	if renewal.OnlyRequests {
 		return x.printKubeletRequest(ctx)
 	}
@@ -70,20 +66,50 @@ func (x *Fixer) renewKubeletCertificate(ctx context.Context, renewal *edit.Kubel
 	if err != nil {
 		return err
 	}
-	install := func(chain []byte) error {
-		x.Yes = true // the operator has confirmed the renewal
-		change := edit.Change{Op: edit.InstallCertificate, Name: base64.StdEncoding.EncodeToString(chain)}
-		return x.editOnNodes(ctx, &edit.File{Kind: edit.Credentials, Changes: []edit.Change{change}})
+	action := x.renewalHere(ctx)
+	if len(x.hosts) > 0 {
+		action = x.renewalOnHosts(ctx)
 	}
-	return x.runner(c.Journal).Perform(ctx, &kubeletcert.Renewal{Cluster: c, Ask: x.askKubeletRequest, Install: install})
+	action.Cluster = c
+	return x.runner(c.Journal).Perform(ctx, action)
 }
 
-func (x *Fixer) askKubeletRequest(ctx context.Context) ([]byte, error) {
-	if len(x.hosts) == 0 {
-		return x.editedNode().KubeletRequest()
+// The Install functions below use ctx, and not that of the action: each edit has its own time limit.
+
+func (x *Fixer) renewalHere(ctx context.Context) *kubeletcert.Renewal {
+	return &kubeletcert.Renewal{
+		Hosts: []string{""},
+		Ask:   func(context.Context, string) ([]byte, error) { return x.editedNode().KubeletRequest() },
+		Install: func(hosts []string, sign kubeletcert.Signer) error {
+			chain, err := sign(ctx, hosts[0])
+			if err != nil {
+				return err
+			}
+			x.Yes = true // the operator has confirmed the renewal
+			return x.editOnNodes(ctx, installation(chain))
+		},
 	}
+}
+
+func (x *Fixer) renewalOnHosts(ctx context.Context) *kubeletcert.Renewal {
 	x.Wanted = x.Wanted.With(x.api.Identify(ctx))
-	return askOverSSH(ctx, x.hosts[0], edit.KubeletCertificate, append(x.farEndFlags(), "--request")...)
+	return &kubeletcert.Renewal{
+		Hosts: x.hosts,
+		Ask:   askOverSSH(edit.KubeletCertificate, append(x.farEndFlags(), "--request")...),
+		Install: func(hosts []string, sign kubeletcert.Signer) error {
+			editFor := func(ctx context.Context, host string) ([]string, error) {
+				chain, err := sign(ctx, host)
+				return installation(chain).Args()[2:], err
+			}
+			x.hosts = hosts
+			return x.onHosts(ctx, remoteedit.Command{Name: "fix " + edit.KubeletCertificate, EditFor: editFor, IsConfirmed: true}, nil)
+		},
+	}
+}
+
+func installation(chain []byte) *edit.File {
+	change := edit.Change{Op: edit.InstallCertificate, Name: base64.StdEncoding.EncodeToString(chain)}
+	return &edit.File{Kind: edit.Credentials, Changes: []edit.Change{change}}
 }
 
 func (x *Fixer) printKubeletRequest(ctx context.Context) error {

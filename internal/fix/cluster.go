@@ -3,6 +3,7 @@ package fix
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -91,12 +92,28 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 		hint = "run the command on a node of that cluster"
 	}
 	switch {
-	case x.Wanted.IsZero(), found.Is(x.Wanted), node.RunsOnlyEtcd && found.IsZero():
+	case x.Wanted.IsZero(), found.Is(x.Wanted):
 		return nil
+	case node.RunsOnlyEtcd && found.IsZero():
+		return x.confirmEtcdHost(ctx, node.Name)
 	case found.IsZero():
 		return usererr.Hint(fmt.Errorf("%s has no readable CA certificate that shows it to be a node of cluster %s", node.Name, x.Wanted.ID()), hint)
 	}
 	return usererr.Hint(fmt.Errorf("%s is a node of cluster %s, but the command is for cluster %s", node.Name, found.ID(), x.Wanted.ID()), hint)
+}
+
+// confirmEtcdHost asks about a host whose data shows no cluster, as when it is damaged or has only Events.
+// A refusal would leave that very damage without a repair.
+func (x *Fixer) confirmEtcdHost(ctx context.Context, host string) error {
+	doubt := fmt.Sprintf("%s runs only etcd, and its data does not show that it belongs to cluster %s", host, x.Wanted.ID())
+	if x.DryRun {
+		x.Note("%s", doubt)
+		return nil
+	}
+	if !x.Yes && x.operator().Decide(ctx, doubt+"; is it the right host?") {
+		return nil
+	}
+	return usererr.Hint(errors.New(doubt), "nothing was changed on it; repeat the command on a terminal and without --yes, or on that host and without --"+command.ClusterIDFlag)
 }
 
 // selectHosts is for the near end of --ssh. It returns the flags with which each host checks that it is a node of the cluster.
@@ -125,7 +142,7 @@ func restConfig(kube *run.Kubeconfig) *rest.Config {
 		return nil
 	}
 	conf, err := kube.ToRESTConfig()
-	if err != nil || conf.Host == clientcmd.ClusterDefaults.Server { // what client-go falls back to
+	if err != nil || run.IsFallback(conf) {
 		return nil
 	}
 	return conf

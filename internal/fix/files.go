@@ -38,9 +38,6 @@ func (x *Fixer) editOnNodes(ctx context.Context, file *edit.File) error {
 		local = func(ctx context.Context) error { return x.performOnNode(ctx, action) }
 	}
 	remote := remoteedit.Command{Name: "fix " + string(file.Kind), Edit: file.Args()[2:], MayRunTogether: x.isStep() && file.IsRenewal()}
-	if file.Kind == edit.Credentials && file.Changes[0].Op == edit.InstallCertificate {
-		remote.Name = "fix " + edit.KubeletCertificate
-	}
 	return x.onNodes(ctx, remote, nil, local)
 }
 

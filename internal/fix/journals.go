@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/live/journal"
@@ -46,7 +45,7 @@ func OpenCluster(ctx context.Context, env *run.Env, kube *run.Kubeconfig, stateD
 		Kubeconfig: loadedKubeconfig{kube, conf}, Version: env.Version, Getenv: env.Getenv, Access: env.Access,
 		Context: kube.Overrides.CurrentContext, Server: kube.Overrides.ClusterInfo.Server,
 	}
-	if conf.Host == clientcmd.ClusterDefaults.Server { // what client-go falls back to without a kubeconfig
+	if run.IsFallback(conf) {
 		if err := objectedit.CheckAccess(ctx, source); err != nil {
 			return nil, "", err
 		}

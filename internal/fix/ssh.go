@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -106,15 +104,13 @@ func (x *Fixer) commonFlags() (flags []string) {
 	return flags
 }
 
-// askOverSSH runs a subcommand of fix that changes nothing on a host, and prints its answer in base64.
-func askOverSSH(ctx context.Context, host string, subcommand string, args ...string) ([]byte, error) {
-	self, _ := os.Executable() // a node that needs it reports the error
-	client := sshnode.Client{
-		Binary:  sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH),
-		Command: "fix " + subcommand,
-		Args:    args,
-		Limit:   time.Minute,
-	}
+// askOverSSH returns a function that runs a subcommand of fix on a host. The subcommand changes nothing, and prints its answer in base64.
+func askOverSSH(subcommand string, args ...string) func(ctx context.Context, host string) ([]byte, error) {
+	client := sshnode.Client{Binary: sshnode.Self(), Command: "fix " + subcommand, Args: args, Limit: time.Minute, Logins: sshnode.NewGate()}
+	return func(ctx context.Context, host string) ([]byte, error) { return ask(ctx, client, host) }
+}
+
+func ask(ctx context.Context, client sshnode.Client, host string) ([]byte, error) {
 	var answer []byte
 	exit, gap := client.Run(ctx, host, func(_ io.WriteCloser, stdout io.Reader) (err error) {
 		answer, err = io.ReadAll(io.LimitReader(stdout, 1<<20))
@@ -124,9 +120,15 @@ func askOverSSH(ctx context.Context, host string, subcommand string, args ...str
 	case gap != nil:
 		return nil, usererr.Hint(fmt.Errorf("%s: %w", host, gap), gap.Remedy)
 	case exit.Code == remoteedit.ExitNothing:
-		return nil, fmt.Errorf("%w on %s: %s", remoteedit.ErrNothingToDo, host, message)
+		return nil, unneeded(host + ": " + message)
 	case exit.Code != 0:
 		return nil, fmt.Errorf("%s: %s", host, message)
 	}
 	return base64.StdEncoding.DecodeString(string(answer))
 }
+
+// unneeded is a host's reason for [txn.ErrNoChange].
+type unneeded string
+
+func (u unneeded) Error() string { return string(u) }
+func (unneeded) Unwrap() error   { return txn.ErrNoChange }

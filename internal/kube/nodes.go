@@ -39,3 +39,6 @@ func (k NodeKind) NeedsProxyPod() bool { return k == OrdinaryNode }
 
 // NeedsDNSPods reports whether the node's pods send their queries to the pods of the DNS add-on.
 func (k NodeKind) NeedsDNSPods() bool { return k != EKSAutoMode }
+
+// MaxControlPlane is the most nodes that a control plane has. It is the largest cluster that etcd's documentation advises.
+const MaxControlPlane = 7

@@ -99,6 +99,9 @@ func (k *Kubeconfig) restConfig(loader clientcmd.ClientConfig) (*rest.Config, er
 	return conf, err
 }
 
+// IsFallback reports whether a connection is the one that client-go makes up when it finds no kubeconfig.
+func IsFallback(conf *rest.Config) bool { return conf.Host == clientcmd.ClusterDefaults.Server }
+
 // Load returns the connection and the namespace that the flags select, for a command that needs only the API server.
 func (k *Kubeconfig) Load() (conf *rest.Config, namespace string, err error) {
 	if err := k.check(false); err != nil {

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/client-go/tools/clientcmd"
-
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/collectors/live/machine"
@@ -159,7 +157,7 @@ func (env *Env) isOnWorkerWithoutKubeconfig(opts Options, n NodeOptions) bool {
 		return false
 	}
 	config, err := opts.Kube.ToRESTConfig()
-	return err == nil && config.Host == clientcmd.ClusterDefaults.Server // what client-go falls back to
+	return err == nil && IsFallback(config)
 }
 
 // kubeletPodsDir exists wherever a kubelet has run.

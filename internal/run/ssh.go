@@ -8,8 +8,6 @@ import (
 	"maps"
 	"math"
 	"net"
-	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -43,10 +41,9 @@ type SSHOptions struct {
 
 // The bounds on nodes.
 const (
-	maxControlPlane = 7 // the largest etcd cluster that its documentation advises
-	maxSuspects     = 3 // of each kind: NotReady, and named by a problem
-	maxVisited      = 500
-	maxAtOnce       = 16
+	maxSuspects = 3 // of each kind: NotReady, and named by a problem
+	maxVisited  = 500
+	maxAtOnce   = 16
 )
 
 // glanceWindow is that of a node which is visited after the run's own window. Its faults are states, and need no rate.
@@ -116,8 +113,7 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 			args = append(args, flag.text)
 		}
 	}
-	self, _ := os.Executable() // a node that needs it reports the error
-	c := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second, Logins: sshnode.NewGate()}
+	c := sshnode.Client{Binary: sshnode.Self(), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second, Logins: sshnode.NewGate()}
 	return &sshPlan{s.Hosts, s.Revisit, func(ctx context.Context, host string, how visitStyle) (sshnode.Capture, *collectors.Gap) {
 		c, window := c, opts.Window
 		if how.isGlance {
@@ -206,10 +202,10 @@ func (p *sshPlan) start(ctx context.Context, api collectors.Source, record *heal
 			names := slices.DeleteFunc(slices.Sorted(maps.Keys(t.listed)), func(name string) bool { return !is(t.listed[name]) })
 			return names[:min(most, len(names))]
 		}
-		servers := some(maxControlPlane, func(m machineEntry) bool { return m.controlPlane })
+		servers := some(kube.MaxControlPlane, func(m machineEntry) bool { return m.controlPlane })
 		if len(servers) == 0 { // no installer has labelled them
 			addresses := apiServerAddresses(listing, api)
-			servers = some(maxControlPlane, func(m machineEntry) bool { return slices.Contains(addresses, m.address) })
+			servers = some(kube.MaxControlPlane, func(m machineEntry) bool { return slices.Contains(addresses, m.address) })
 			for _, name := range servers {
 				m := listed[name]
 				m.controlPlane = true

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/kube/distro"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -64,7 +65,7 @@ func (t *tour) followServer(ctx context.Context, api collectors.Source, unlisted
 // try captures the hosts that were not tried yet, and keeps only the captures of Kubernetes nodes.
 func (t *tour) try(ctx context.Context, from host.HostSource, hosts []string) {
 	hosts = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(hosts))), func(h string) bool { return t.tried[h] })
-	if hosts = hosts[:min(len(hosts), maxControlPlane)]; ctx.Err() != nil {
+	if hosts = hosts[:min(len(hosts), kube.MaxControlPlane)]; ctx.Err() != nil {
 		return
 	}
 	first := len(t.nodes)
@@ -145,7 +146,7 @@ func (t *tour) unnamedMembers(ctx context.Context, own *collectors.Snapshot) []s
 		return slices.ContainsFunc(t.nodes, func(n nodeCapture) bool { return n.Name == h || n.Name == t.addresses[h] })
 	}
 	others = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(others))), wasTried)
-	return others[:min(len(others), max(0, maxControlPlane-len(t.hosts)))]
+	return others[:min(len(others), max(0, kube.MaxControlPlane-len(t.hosts)))]
 }
 
 // foundHosts returns the hosts that a search tried, and whether it ended without a node to try.

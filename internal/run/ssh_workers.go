@@ -16,66 +16,64 @@ import (
 // A tour visits a few workers that look broken. If one has a fault that causes a problem, the tour looks for that fault
 // on the other workers, so that one plan repairs them all.
 
-// maxWitnesses is how many workers without a symptom are visited at first. A broken CNI file shows only where a pod is started.
+// maxWitnesses is how many Ready workers are visited for a fault that has made each of its workers NotReady. They may have
+// its cause and still work, as with a wrong file that their kubelets have not loaded yet.
 const maxWitnesses = 3
-
-// A nodeFault is what a check reports on a node, whichever node that is.
-type nodeFault struct {
-	check checks.ID
-	kind  condition.Kind
-}
-
-func faultOf(f checks.Finding) nodeFault { return nodeFault{f.Check, f.Observation.Kind} }
 
 // withWorkers returns the diagnosis with all nodes, after it has visited the workers that may share a fault.
 func (t *tour) withWorkers(ctx context.Context, env *Env, spec Spec, own Result) (Result, []nodeCapture) {
 	nodes := t.finish(ctx, env, own)
 	result := spec.withNodes(ctx, own, nodes)
-	faults := t.faultsOfWorkers(result.Diagnosis)
-	if len(faults) == 0 || len(t.unvisitedWorkers()) == 0 || ctx.Err() != nil {
+	causes := t.causesOnWorkers(result.Diagnosis)
+	if len(causes) == 0 || len(t.unvisitedWorkers()) == 0 || ctx.Err() != nil {
 		return result, nodes
 	}
-	suspects := t.suspects(result.Diagnosis, own.Snapshot.At)
-	var witnesses, broken []string
-	for _, name := range t.unvisitedWorkers() {
-		if t.listed[name].ready && !slices.Contains(suspects, name) {
-			witnesses = append(witnesses, name)
-		} else {
-			broken = append(broken, name)
-		}
-	}
-	hasFault := func(n nodeCapture) bool {
-		findings := spec.evaluateNode(ctx, n, own.Snapshot).Findings
-		return slices.ContainsFunc(findings, func(f checks.Finding) bool { return f.Status != checks.OK && f.Gap == nil && faults[faultOf(f)] })
-	}
-	var reached []nodeCapture
-	for attempt := 0; attempt < 2 && len(reached) < maxWitnesses; attempt++ { // a worker that is not reached shows nothing
-		sample := spread(slices.DeleteFunc(slices.Clone(witnesses), func(name string) bool { return t.tried[name] }), maxWitnesses-len(reached))
-		t.glanceAt(ctx, slices.Concat(sample, broken))
-		broken = nil
-		reached = slices.DeleteFunc(t.members(ctx, env, own), func(n nodeCapture) bool { return n.rec == nil || !slices.Contains(witnesses, n.Name) })
-	}
-	if slices.ContainsFunc(reached, hasFault) {
+	// The API does not show where else such a fault is. For example, a broken CNI file shows only where a pod is started.
+	isOnReadyWorker := func(f checks.Finding) bool { return t.listed[f.Viewpoint].ready }
+	if slices.ContainsFunc(causes, isOnReadyWorker) || t.findsOnWitness(ctx, env, spec, own, causes, result.Diagnosis) {
 		t.glanceAt(ctx, t.unvisitedWorkers())
 	}
 	nodes = t.members(ctx, env, own)
 	return spec.withNodes(ctx, own, nodes), nodes
 }
 
-// faultsOfWorkers returns the causes that were found on workers. A finding without a symptom, such as a disk that fills, is none.
-func (t *tour) faultsOfWorkers(d diagnose.Diagnosis) map[nodeFault]bool {
-	faults := map[nodeFault]bool{}
+// findsOnWitness visits the workers that look broken, and a few others. It reports whether one of those few has a cause too.
+func (t *tour) findsOnWitness(ctx context.Context, env *Env, spec Spec, own Result, causes []checks.Finding, d diagnose.Diagnosis) bool {
+	suspects := t.suspects(d, own.Snapshot.At)
+	var working, broken []string
+	for _, name := range t.unvisitedWorkers() {
+		if t.listed[name].ready && !slices.Contains(suspects, name) {
+			working = append(working, name)
+		} else {
+			broken = append(broken, name)
+		}
+	}
+	witnesses := spread(working, maxWitnesses)
+	t.glanceAt(ctx, slices.Concat(witnesses, broken))
+	isCause := func(f checks.Finding) bool {
+		isSameFault := func(cause checks.Finding) bool {
+			return f.Check == cause.Check && f.Observation.Kind == cause.Observation.Kind
+		}
+		return f.Status != checks.OK && f.Gap == nil && slices.ContainsFunc(causes, isSameFault)
+	}
+	return slices.ContainsFunc(t.members(ctx, env, own), func(n nodeCapture) bool {
+		return n.rec != nil && slices.Contains(witnesses, n.Name) && slices.ContainsFunc(spec.evaluateNode(ctx, n, own.Snapshot).Findings, isCause)
+	})
+}
+
+// causesOnWorkers returns the causes that were found on workers. A finding without a symptom, such as a disk that fills, is none.
+func (t *tour) causesOnWorkers(d diagnose.Diagnosis) (causes []checks.Finding) {
 	for _, p := range d.Problems {
 		if p.Confidence == diagnose.Risk || len(p.Symptoms) == 0 {
 			continue
 		}
 		for _, f := range append([]checks.Finding{p.Root}, p.Siblings...) {
 			if t.isWorker(f.Viewpoint) {
-				faults[faultOf(f)] = true
+				causes = append(causes, f)
 			}
 		}
 	}
-	return faults
+	return causes
 }
 
 func (t *tour) isWorker(name string) bool {

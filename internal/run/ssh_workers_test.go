@@ -64,6 +64,8 @@ func asWorker(t testing.TB, file, recordedName, name string) *capture.Capture {
 type workerPool struct {
 	size     int
 	isBroken func(number int) bool
+	// isNotReady says that the list of nodes shows worker-2 as NotReady.
+	isNotReady bool
 
 	mu                 sync.Mutex
 	visited            []string
@@ -95,10 +97,14 @@ func (p *workerPool) capture(t testing.TB, host string) (sshnode.Capture, *colle
 }
 
 func (p *workerPool) diagnose(t *testing.T) *report.Report {
-	const node = "---\n{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s: ''}}, status: {conditions: [{type: Ready, status: 'True'}]}}\n"
-	list := "-- list kube:/api/v1/nodes?resourceVersion=0 --\n" + fmt.Sprintf(node, "cp-1", "node-role.kubernetes.io/control-plane")
+	const node = "---\n{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s: ''}}, status: {conditions: [{type: Ready, status: '%s'}]}}\n"
+	list := "-- list kube:/api/v1/nodes?resourceVersion=0 --\n" + fmt.Sprintf(node, "cp-1", "node-role.kubernetes.io/control-plane", "True")
 	for number := 1; number <= p.size; number++ {
-		list += fmt.Sprintf(node, fmt.Sprint("worker-", number), "pool")
+		ready := "True"
+		if number == 2 && p.isNotReady {
+			ready = "False"
+		}
+		list += fmt.Sprintf(node, fmt.Sprint("worker-", number), "pool", ready)
 	}
 	rec := openCapture(t, workerCaptures+"workstation.tar.gz")
 	nodes := capture.NewScript(rec.Meta.StartedAt, 0, txtar.Parse([]byte(list)))
@@ -124,9 +130,12 @@ func TestAFaultOnManyWorkersIsOneProblemAndOnePlan(t *testing.T) {
 		visited, planned int
 		where            string
 	}{
-		"all of 200":   {&workerPool{size: 200, isBroken: func(int) bool { return true }}, 200, 200, "and 197 more, one first and then up to 10 workers at a time"},
-		"every second": {&workerPool{size: 20, isBroken: func(n int) bool { return n%2 == 0 }}, 20, 10, "and 7 more, one first"},
-		"one of 200":   {&workerPool{size: 200, isBroken: func(n int) bool { return n == 2 }}, 1 + maxWitnesses, 1, "worker-2"},
+		"all of 200":   {&workerPool{size: 200, isBroken: func(int) bool { return true }}, 200, 200, "and 197 more, one at a time, or in a plan up to 10 workers at a time"},
+		"every second": {&workerPool{size: 20, isBroken: func(n int) bool { return n%2 == 0 }}, 20, 10, "and 7 more, one at a time, or"},
+		"two of 30":    {&workerPool{size: 30, isBroken: func(n int) bool { return n == 2 || n == 11 }}, 30, 2, "worker-11 and worker-2"},
+		"one of 200, which is NotReady": {
+			&workerPool{size: 200, isNotReady: true, isBroken: func(n int) bool { return n == 2 }}, 1 + maxWitnesses, 1, "worker-2",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rep := test.pool.diagnose(t)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -63,7 +64,7 @@ func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request
 		return usererr.Hint(fmt.Errorf("another machine may have taken the name %s: the Node's system UUID and machine ID do not identify this one", name), hint)
 	}
 	// A clone may have the same identifiers.
-	isAlive, err := isRenewed(ctx, func() (time.Time, error) { return c.leaseRenewal(ctx, name) })
+	isAlive, err := c.silentLeases.isRenewed(ctx, name, func() (time.Time, error) { return c.leaseRenewal(ctx, name) })
 	if err != nil {
 		return fmt.Errorf("read the Lease of Node %s: %w", name, err)
 	}
@@ -72,7 +73,7 @@ func (c *Cluster) CheckKubeletRequest(ctx context.Context, r kubeletcert.Request
 			"another machine may have replaced this one; if the kubelet has only just stopped, try again in a minute")
 	}
 	if _, err := c.send(ctx, http.MethodPost, signingRequests+dryRun, kubeletRequest(r.CSR)); err != nil {
-		return fmt.Errorf("create a CertificateSigningRequest: %w", err)
+		return fmt.Errorf("create a CertificateSigningRequest for node %s: %w", name, err)
 	}
 	return nil
 }
@@ -90,11 +91,18 @@ func (c *Cluster) leaseRenewal(ctx context.Context, node string) (time.Time, err
 	return lease.Spec.RenewTime.Time, nil
 }
 
+// silentLeases has, by node, the last renewal of each Lease that was seen not to be renewed.
+type silentLeases struct{ renewals sync.Map }
+
 // isRenewed reports whether a kubelet renews its Lease. It reads an old renewal twice, because the two clocks may differ.
-func isRenewed(ctx context.Context, renewal func() (time.Time, error)) (bool, error) {
+// A Lease that is unchanged since it was last found silent needs no second wait.
+func (s *silentLeases) isRenewed(ctx context.Context, node string, renewal func() (time.Time, error)) (bool, error) {
 	first, err := renewal()
 	if err != nil || first.IsZero() || time.Since(first) < nodeLeaseDuration {
 		return !first.IsZero(), err
+	}
+	if earlier, wasSilent := s.renewals.Load(node); wasSilent {
+		return !first.Equal(earlier.(time.Time)), nil
 	}
 	select {
 	case <-ctx.Done():
@@ -102,7 +110,11 @@ func isRenewed(ctx context.Context, renewal func() (time.Time, error)) (bool, er
 	case <-time.After(settle * 6 / 5): // longer than the 10 s between two renewals
 	}
 	second, err := renewal()
-	return !second.Equal(first), err
+	if err != nil || !second.Equal(first) {
+		return true, err
+	}
+	s.renewals.Store(node, first)
+	return false, nil
 }
 
 func kubeletRequest(csr []byte) *certificatesv1.CertificateSigningRequest {

@@ -55,12 +55,30 @@ func TestASilentLeaseDoesNotShowThatTheNameIsFree(t *testing.T) {
 
 func TestAKubeletWhoseClockIsBehindCountsAsAlive(t *testing.T) {
 	clock := time.Now().Add(-time.Hour)
-	isAlive, err := isRenewed(t.Context(), func() (time.Time, error) {
+	isAlive, err := new(silentLeases).isRenewed(t.Context(), "w-1", func() (time.Time, error) {
 		clock = clock.Add(10 * time.Second)
 		return clock, nil
 	})
 	if !isAlive || err != nil {
 		t.Errorf("got %t, %v; want true", isAlive, err)
+	}
+}
+
+func TestASilentLeaseIsAwaitedOnceAndReadEachTime(t *testing.T) {
+	var leases silentLeases
+	renewed, reads := time.Now().Add(-time.Hour), 0
+	renewal := func() (time.Time, error) {
+		reads++
+		return renewed, nil
+	}
+	for _, wantReads := range []int{2, 3} {
+		if isAlive, err := leases.isRenewed(t.Context(), "w-1", renewal); isAlive || err != nil || reads != wantReads {
+			t.Errorf("got %t, %v after %d reads; want false after %d", isAlive, err, reads, wantReads)
+		}
+	}
+	renewed = renewed.Add(time.Minute)
+	if isAlive, _ := leases.isRenewed(t.Context(), "w-1", renewal); !isAlive {
+		t.Error("a Lease that was renewed since counts as silent")
 	}
 }
 

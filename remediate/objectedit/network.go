@@ -51,7 +51,7 @@ func (c *Cluster) runCanary(ctx context.Context, namespace, node string) (t tria
 	t.Result = p.RunNetwork(ctx, c.dns.address())
 	t.dnsService = c.dns.service.ID()
 	if t.Left != "" {
-		c.note("objects with the label %s may remain in namespace %s, until the next such edit: %s", collectors.CanaryLabel, namespace, t.Left)
+		c.note("%s", t.LeftNote())
 	}
 	return t
 }

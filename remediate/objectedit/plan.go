@@ -39,6 +39,8 @@ type Cluster struct {
 	conf *rest.Config
 	dns  clusterDNS
 	try  func(ctx context.Context, namespace, node string) trial // runCanary, except in tests
+
+	silentLeases silentLeases
 }
 
 // Connect identifies a cluster. Its edits report progress to note, and query its DNS pods through source.

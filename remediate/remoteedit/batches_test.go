@@ -26,6 +26,7 @@ type fleet struct {
 	failing, podFails, refusing string
 	// isUnverifiable says that no test covers the setting, and isWorking that the nodes were not down.
 	isUnverifiable, isWorking bool
+	isConfirmed               bool
 
 	testPods atomic.Int32
 	mu       sync.Mutex
@@ -98,7 +99,7 @@ func (f *fleet) rollOut(ctx context.Context, hosts []string, operator txn.Operat
 		return canary.Result{Steps: []canary.Step{{Stage: canary.Ready, Outcome: outcome}}}
 	}
 	r := &rollout{
-		Command: Command{Brief: true, MayBatch: true, StartTestPod: startTestPod, Operator: operator}, hosts: hosts,
+		Command: Command{Brief: true, MayBatch: true, IsConfirmed: f.isConfirmed, StartTestPod: startTestPod, Operator: operator}, hosts: hosts,
 		console: console.Console{Stdout: io.Discard, Stderr: io.Discard},
 	}
 	for _, host := range hosts {
@@ -189,5 +190,28 @@ func TestANodeGetsNothingButATestPod(t *testing.T) {
 	}
 	if len(started) != 1 || !slices.Equal(started[0], []canary.Stage{canary.Ready}) || strings.Contains(answers.String(), "private") {
 		t.Errorf("started %q, and answered %s", started, &answers)
+	}
+}
+
+func TestConfirmedEditsAreNotAskedAboutAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &fleet{isConfirmed: true}
+		operator := &consenter{declined: "w-001"}
+		if err := f.rollOut(t.Context(), workers(8), operator); err != nil || len(f.batches) != 4 || len(operator.confirmed) > 0 {
+			t.Errorf("got %v after the batches %v, and questions about %v; want four batches, and no question", err, f.batches, operator.confirmed)
+		}
+	})
+}
+
+func TestAHostWithoutAnEditIsNotVisited(t *testing.T) {
+	command := Command{EditFor: func(_ context.Context, host string) ([]string, error) {
+		return nil, errors.New("nothing has signed for " + host)
+	}}
+	_, gap := command.sessions(t.Context(), sshnode.Client{}, workers(2))[1](func(io.WriteCloser, io.Reader) error {
+		t.Error("the command has started")
+		return nil
+	})
+	if gap == nil || gap.Detail != "nothing has signed for w-002" {
+		t.Errorf("got %v, want the error about w-002", gap)
 	}
 }

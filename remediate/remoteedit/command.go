@@ -32,10 +32,14 @@ type Command struct {
 	Name string   // such as "fix manifest"
 	Args []string // sudo logs these
 	Edit []string // the arguments that describe the edit, which go on standard input
+	// EditFor, if set, gives each host its own Edit. It is called whenever a session with that host begins.
+	EditFor func(ctx context.Context, host string) ([]string, error)
 	// Hint says how to go on after a failure, if the command makes no edit that ktriage fix undo lists.
 	Hint string
 
 	Operator txn.Operator
+	// IsConfirmed says that the operator has confirmed the edits as a whole, and is not asked about each preview.
+	IsConfirmed bool
 	// Brief is for a step of a plan, whose title names its hosts.
 	Brief bool
 	// MayRunTogether edits all hosts at once, if the edit is a [txn.Rescue] on each. The far ends must ask their question.
@@ -52,6 +56,11 @@ type Command struct {
 	// OnOutage, if set, is called after a success if what was edited had worked on none of the nodes.
 	OnOutage func()
 }
+
+// confirmed is the operator of [Command.IsConfirmed].
+type confirmed struct{ txn.Operator }
+
+func (confirmed) Confirm(ctx context.Context) bool { return ctx.Err() == nil }
 
 func (command Command) admit(ctx context.Context) error {
 	if command.Admit == nil {

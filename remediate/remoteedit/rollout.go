@@ -6,17 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -44,15 +41,10 @@ type rollout struct {
 // [Command.MayBatch] are the exceptions.
 // After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
-	if !signal.Ignored(syscall.SIGHUP) { // a test pod catches it, which must not let the rollout go on without a terminal
-		var stop func()
-		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
-		defer stop()
-	}
-	self, _ := os.Executable() // a node that needs it reports the error
-	client := sshnode.Client{Binary: sshnode.BinaryAt(self, runtime.GOOS+"/"+runtime.GOARCH), Command: command.Name, Private: command.Edit}
-	client.Logins = sshnode.NewGate()
-	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run")}
+	ctx, stop := console.UntilHangUp(ctx) // a test pod catches the signal, which must not let the rollout go on without a terminal
+	defer stop()
+	client := sshnode.Client{Binary: sshnode.Self(), Command: command.Name, Logins: sshnode.NewGate()}
+	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run"), Edit: command.Edit, EditFor: command.EditFor}
 	r := &rollout{
 		Command: command, console: c, hosts: hosts, readOnly: readOnly,
 		sessions: command.sessions(ctx, client, hosts), dryRuns: dryRun.sessions(ctx, client, hosts),
@@ -62,6 +54,9 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 
 func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 	r.seen, r.goesAlone = outputs{}, map[int]bool{}
+	if r.IsConfirmed {
+		r.Operator = confirmed{r.Operator}
+	}
 	if r.StartTestPod = r.StartTestPod.limited(); r.readOnly {
 		r.StartTestPod = nil
 	}
@@ -283,12 +278,9 @@ func list(label string, hosts []string) string {
 	return "; " + label + ": " + abridged(hosts)
 }
 
-// mostNamed is the size of the largest control plane.
-const mostNamed = 7
-
 // abridged lists a few hosts, and counts many.
 func abridged(hosts []string) string {
-	if len(hosts) <= mostNamed {
+	if len(hosts) <= kube.MaxControlPlane {
 		return strings.Join(hosts, ", ")
 	}
 	return fmt.Sprintf("%d nodes (%s)", len(hosts), checks.List(hosts, 3))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
 // A session is [sshnode.Client.Run] for one host.
@@ -19,9 +20,25 @@ func (command Command) sessions(ctx context.Context, client sshnode.Client, host
 	for i, host := range hosts {
 		own := client
 		own.Args = command.argsFor(hosts[i:])
-		all = append(all, func(talk sshnode.Dialogue) (sshnode.Exit, *collectors.Gap) { return own.Run(ctx, host, talk) })
+		all = append(all, func(talk sshnode.Dialogue) (_ sshnode.Exit, gap *collectors.Gap) {
+			if own.Private, gap = command.editFor(ctx, host); gap != nil {
+				return sshnode.Exit{}, gap
+			}
+			return own.Run(ctx, host, talk)
+		})
 	}
 	return all
+}
+
+func (command Command) editFor(ctx context.Context, host string) ([]string, *collectors.Gap) {
+	if command.EditFor == nil {
+		return command.Edit, nil
+	}
+	args, err := command.EditFor(ctx, host)
+	if err != nil {
+		return nil, collectors.Gapf(collectors.Forbidden, "%v", err).With(usererr.HintOf(err))
+	}
+	return args, nil
 }
 
 // maxAtOnce bounds the connections of a preview.

@@ -7,15 +7,14 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"github.com/ktriage/ktriage/internal/ui/console"
 )
 
 // guard turns all that would end the process, and a failed write to the operator, into the end of the context.
 func (r *Runner) guard(ctx context.Context) (_ context.Context, release func()) {
-	fatal := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as under nohup
-		fatal = append(fatal, syscall.SIGHUP)
-	}
-	ctx, stop := signal.NotifyContext(ctx, fatal...)
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	ctx, stopHangUp := console.UntilHangUp(ctx)
 	ctx, cancel := context.WithCancelCause(ctx)
 	// SIGPIPE is only caught: a closed socket raises it too.
 	pipe := make(chan os.Signal, 1)
@@ -24,7 +23,7 @@ func (r *Runner) guard(ctx context.Context) (_ context.Context, release func()) 
 	if r.Console.PassingTo != nil {
 		r.Console.PassingTo = watched{r.Console.PassingTo, cancel}
 	}
-	return ctx, func() { cancel(nil); stop() } // SIGPIPE stays caught, so that the exit code tells the outcome
+	return ctx, func() { cancel(nil); stopHangUp(); stop() } // SIGPIPE stays caught, so that the exit code tells the outcome
 }
 
 type watched struct {

@@ -84,19 +84,24 @@ func isRenewal(p *pki.Plan) bool {
 	return err == nil && slices.EqualFunc(p.Issues, renewal.Issues, isRenewed)
 }
 
-// SignByCluster returns the remedy for the expired certificate of a worker. login is empty on that worker.
-func SignByCluster(node, login string) checks.Remedy {
+// SignByCluster returns the remedy for the expired certificates of workers. There is no login if ktriage runs on the only one.
+func SignByCluster(nodes, logins []string) checks.Remedy {
 	renewal := &command.Template{Action: new(edit.KubeletRenewal)}
-	if login != "" {
-		renewal.Route = command.OverSSH(login)
+	if len(logins) > 0 {
+		renewal.Route = command.OverSSH(logins...)
 	}
-	return checks.Remedy{
-		Title:  "have the cluster sign the certificate of the kubelet on " + node + " again, and restart that kubelet",
+	r := checks.Remedy{
+		Title:  "have the cluster sign the certificate of the kubelet on " + nodes[0] + " again, and restart that kubelet",
 		Action: renewal,
 		Unless: "that kubelet's key may have leaked",
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
 	}
+	if len(nodes) > 1 {
+		r.Title = "have the cluster sign the certificates of the kubelets on " + checks.List(nodes, 3) + " again, and restart those kubelets"
+		r.Unless = "the key of one of those kubelets may have leaked"
+	}
+	return r
 }
 
 // RestoreCA returns the remedy for a CA that was changed, and whose earlier version was not found.

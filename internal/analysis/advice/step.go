@@ -32,6 +32,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
 
@@ -197,16 +198,13 @@ var unnamed = map[effect.Place]string{
 	effect.EachControlPlaneNode: "each control-plane node", effect.EachEtcdNode: "each etcd node",
 }
 
-// mostNamedNodes is the size of the largest control plane.
-const mostNamedNodes = 7
-
 // where returns the step's place as it follows "on", or "".
 func (s Step) where() string {
 	p := s.Place
 	text, several := unnamed[p.Kind], p.Kind == effect.EachControlPlaneNode || p.Kind == effect.EachEtcdNode
 	if n := len(p.Nodes); n > 0 {
 		text, several = phrase.And(p.Nodes), n > 1
-		if n > mostNamedNodes && p.SSH { // the command has them all
+		if n > kube.MaxControlPlane && p.SSH { // the command has them all
 			text = checks.List(p.Nodes, 3)
 		}
 	}
@@ -217,7 +215,7 @@ func (s Step) where() string {
 		return text + ", one at a time unless all are down"
 	}
 	if p.SSH && len(p.Workers) > 3 { // the first three batches have one, one and two workers
-		return fmt.Sprintf("%s, one first and then up to %d workers at a time", text, edit.MaxBatch)
+		return fmt.Sprintf("%s, one at a time, or in a plan up to %d workers at a time", text, edit.MaxBatch)
 	}
 	return text + ", one at a time"
 }

@@ -15,7 +15,7 @@ type Route struct {
 }
 
 // OverSSH returns the route to one host.
-func OverSSH(host string) Route { return Route{SSH: true, Hosts: []string{host}} }
+func OverSSH(hosts ...string) Route { return Route{SSH: true, Hosts: hosts} }
 
 var viaExec = Flag{Name: "etcd-via", Value: "exec"}
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"os"
+	"runtime"
 	"sync"
 
 	"github.com/klauspost/compress/gzip"
@@ -15,6 +16,14 @@ type Binary struct {
 	size     int64
 	packed   func() ([]byte, error)
 }
+
+// Self describes the running program.
+func Self() *Binary { return self() }
+
+var self = sync.OnceValue(func() *Binary {
+	path, _ := os.Executable() // a node that needs it reports the error
+	return BinaryAt(path, runtime.GOOS+"/"+runtime.GOARCH)
+})
 
 // BinaryAt describes the program in a file, built for a platform such as "linux/amd64". It is compressed once, and
 // only if a node needs it.
