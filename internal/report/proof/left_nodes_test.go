@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -46,7 +47,9 @@ func TestFixedNeedsAllNodesWithTheFault(t *testing.T) {
 	failed.Node = worker(1)
 	expect(t, "the repair does not help", x, after(9), NotFixed, "is left on 192", failed, started[1])
 
-	expect(t, "no node is repaired", x, after(1), NotFixed, "the fault is left on 200 nodes", failed)
+	if got := expect(t, "no node is repaired", x, after(1), NotFixed, "pod startup failed", failed); !strings.Contains(got.Evidence[1], "left on 200 nodes") {
+		t.Errorf("got %q, want a count of the nodes", got.Evidence)
+	}
 
 	unreached := after(9).with(func(r *report.Report) { r.Findings, r.Viewpoints = r.Findings[1:], r.Viewpoints[1:] })
 	expect(t, "a repaired node is not reached", x, unreached, CannotTell, "gone on 7 nodes", started...)
