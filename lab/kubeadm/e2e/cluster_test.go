@@ -103,25 +103,29 @@ func testHealthy(t *testing.T, lab *kubeadm.Lab, name string) {
 	testViews(t, lab, name, "A new kubeadm cluster.", node, hostOnly, workstation)
 	t.Run("pod", func(t *testing.T) {
 		const exitWarning = 1
-		deadline := time.Now().Add(*patience)
-		for {
+		run := func(flags ...string) int {
 			// The CronJob's own --fail-on=never would make every run exit 0.
-			out, err := lab.RunJob(t.Context(), "ktriage", "--fail-on=warning")
+			out, err := lab.RunJob(t.Context(), "ktriage", append(flags, "--fail-on=warning")...)
 			must(t, err)
 			t.Log(out.Stdout)
 			keep(t, lab, out.Stdout)
-			if out.Exit == matrix.ExitOK {
-				return
-			}
-			if out.Exit != exitWarning || time.Now().After(deadline) {
-				t.Fatalf("got exit code %d, want 0", out.Exit)
-			}
+			return out.Exit
+		}
+		exit := run()
+		for deadline := time.Now().Add(*patience); exit == exitWarning && time.Now().Before(deadline); {
+			exit = run()
+		}
+		if exit == exitWarning && isHostOverloaded(t) {
+			exit = run("--wait=1s", despiteLoad(doctor(t, lab, workstation)))
+		}
+		if exit != matrix.ExitOK {
+			t.Errorf("got exit code %d, want 0; the workstation sees:\n%s", exit, doctor(t, lab, workstation))
 		}
 	})
 }
 
 // testViews wants exit code 0 from each view. A run that found the host overloaded is repeated, for a while;
-// any other finding fails at once. The views take turns, as several runs at once overload two cores.
+// any other finding fails at once. If the load lasts, the kernel must confirm it. The views take turns, as several runs at once overload two cores.
 func testViews(t *testing.T, lab *kubeadm.Lab, name, doc string, views ...view) {
 	deadline := time.Now().Add(*patience)
 	for _, v := range views {
@@ -132,7 +136,7 @@ func testViews(t *testing.T, lab *kubeadm.Lab, name, doc string, views ...view) 
 				report = doctor(t, lab, v)
 			}
 			save(t, lab, v, name, matrix.Expectation{Doc: doc})
-			if report.Exit != matrix.ExitOK {
+			if report.Exit != matrix.ExitOK && !(onlyLoad(report) && isHostOverloaded(t)) {
 				t.Errorf("got exit code %d, want 0:\n%s", report.Exit, report)
 			}
 			for _, component := range []string{"etcd", "apiserver"} {
@@ -144,10 +148,6 @@ func testViews(t *testing.T, lab *kubeadm.Lab, name, doc string, views ...view) 
 			}
 		})
 	}
-}
-
-func onlyLoad(r matrix.Report) bool {
-	return len(r.Problems) > 0 && !slices.ContainsFunc(r.Problems, func(p matrix.Problem) bool { return !aboutLoad(p) })
 }
 
 const etcdctl = `etcdctl() {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -179,13 +178,3 @@ func runCommands(t *testing.T, lab *kubeadm.Lab, v view, report matrix.Report) {
 		}
 	}
 }
-
-var loadChecks = regexp.MustCompile("^(" + strings.Join([]string{
-	"host-(cpu-busy|psi|iowait|steal|disk-latency|disk-saturated)",
-	"etcd-(wal-fsync-slow|backend-commit-slow|apply-slow|grpc-slow|heartbeat-failures|peer-rtt-high)",
-	"etcd-(slow-read-index|log-slow-apply|log-late-heartbeat|log-expensive-unary)",
-	"apiserver-(.*latency.*|watch-cache-lag)",
-}, "|") + ")$")
-
-// aboutLoad reports whether a problem can be true of any lab, whose machines share the host's CPUs and disk.
-func aboutLoad(p matrix.Problem) bool { return loadChecks.MatchString(p.Check) }
