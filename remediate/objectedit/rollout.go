@@ -147,6 +147,8 @@ type progress struct {
 	waiting  string // what is incomplete; empty once nothing is
 	complete bool   // all replicas are updated and available
 	err      error  // why it cannot stay like this
+	// obstacle is set if err is about new pods, and the kubelet refuses to start each of them.
+	obstacle *obstacle
 
 	workload *workload     // as it is now, if a rollout is followed
 	pods     []*corev1.Pod // of that workload
@@ -157,6 +159,7 @@ type progress struct {
 func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
 	p.workload = w
 	var unready []string
+	var obstacles []obstacle
 	err := a.eachPod(ctx, w, func(pod *corev1.Pod) {
 		p.pods = append(p.pods, pod)
 		switch why := trouble(pod); {
@@ -165,6 +168,9 @@ func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
 			p.ready++
 		default:
 			unready = append(unready, pod.Name+" ("+why+")")
+			if o, isBlocked := obstacleOf(pod); isBlocked {
+				obstacles = append(obstacles, o)
+			}
 		}
 	})
 	floor, grows := min(r.old.available(), w.desired()), w.desired() > r.old.desired()
@@ -176,6 +182,9 @@ func (a api) follow(ctx context.Context, r *rollout, w *workload) (p progress) {
 		return p
 	case len(unready) > 0 && (p.ready == 0 || len(unready) > len(r.unready)):
 		p.err = errors.New("new pods are not ready: " + checks.List(unready, 2))
+		if len(obstacles) == len(unready) {
+			p.obstacle = leastCertain(obstacles)
+		}
 	case w.available() < floor:
 		p.err = fmt.Errorf("available replicas fell from %d to %d", r.old.available(), w.available())
 	case !w.rolls(r.old) && !grows:

@@ -35,6 +35,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		worse, lastProblem   error
 		seen                 signs
 		most                 int
+		unblocked            = start // the last time without an obstacle
 		tried                = start // when the last trial of Services and DNS ended
 		isTrialFinal         bool    // it began after all had settled, and found no failure
 	)
@@ -60,6 +61,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		if worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
 			calm = now
 		}
+		if p.obstacle == nil {
+			unblocked = now
+		}
 		hold := settle
 		if lastProblem == nil && d == txn.Forward {
 			hold = e.holdTime()
@@ -74,6 +78,9 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 		switch {
 		case errors.Is(p.err, errReverted):
 			verdict = p.err
+			return true, nil
+		case p.obstacle != nil && now.Sub(unblocked) >= p.obstacle.patience:
+			verdict = &txn.Blocked{Obstacle: p.obstacle.clause}
 			return true, nil
 		case now.Sub(calm) >= 2*settle && d == txn.Forward:
 			verdict = worse

@@ -141,12 +141,30 @@ var ErrPartNoChange = fmt.Errorf("%w", ErrNoChange)
 type Failure struct {
 	error
 	Restored bool
+	// Obstacle is that of a [Blocked] verification, and otherwise empty. The same edit would fail on it again.
+	Obstacle string
+}
+
+func newFailure(err error, restored bool) *Failure {
+	failure := &Failure{error: err, Restored: restored}
+	if blocked, ok := errors.AsType[*Blocked](err); ok {
+		failure.Obstacle = blocked.Obstacle
+	}
+	return failure
 }
 
 func (f *Failure) Unwrap() error { return f.error }
 
 // Failed returns a Failure that was not restored.
-func Failed(err error) error { return &Failure{error: err} }
+func Failed(err error) error { return newFailure(err, false) }
+
+// Blocked is returned by Verify for an error that no wait can end, such as an image that a node may not pull.
+type Blocked struct {
+	// Obstacle is one clause that names the pod and the reason. What it quotes from the cluster is masked.
+	Obstacle string
+}
+
+func (b *Blocked) Error() string { return b.Obstacle }
 
 // NotVerified is returned by Verify if nothing was seen to get worse, but something that the edit can break was not seen
 // to work. The edit is kept.
@@ -255,7 +273,7 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 			if whyFinal(t) != "" {
 				hint = "end it with " + r.undoCommand(e) + " --keep"
 			}
-			return &Failure{error: usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w%s", cause, why, losses(ctx, t)), hint)}
+			return Failed(usererr.Hint(fmt.Errorf("%w\nthe edit stays unfinished, and was NOT restored: %w%s", cause, why, losses(ctx, t)), hint))
 		}
 		return r.revert(ctx, e, t, Back, journal.Restored, cause)
 	}
@@ -446,7 +464,7 @@ func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direct
 	r.stage(e, "restoring", cause.Error())
 	_ = r.mark(e, journal.Restoring) // a full disk must not prevent the restore
 	if err := write(ctx, t, d); err != nil {
-		return &Failure{error: usererr.Hint(fmt.Errorf("%w\n%s was NOT restored: %w%s", cause, content, err, losses(ctx, t)), r.endHint(e))}
+		return Failed(usererr.Hint(fmt.Errorf("%w\n%s was NOT restored: %w%s", cause, content, err, losses(ctx, t)), r.endHint(e)))
 	}
 	r.stage(e, "restored", "waiting for "+state)
 	wait, stop := interruptible(ctx)
@@ -461,7 +479,7 @@ func (r Runner) revert(ctx context.Context, e *journal.Entry, t Target, d Direct
 	} else if lost != "" {
 		outcome = content + " was restored, but that could not bring everything back"
 	}
-	return &Failure{errors.Join(fmt.Errorf("%w\n%s%s", cause, outcome, lost), r.mark(e, end)), true}
+	return newFailure(errors.Join(fmt.Errorf("%w\n%s%s", cause, outcome, lost), r.mark(e, end)), true)
 }
 
 func hold(ctx context.Context, t Target, d Direction) error {

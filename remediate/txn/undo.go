@@ -55,7 +55,7 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 	if err = write(ctx, t, Back); errors.Is(err, ErrChanged) {
 		return errors.Join(fmt.Errorf("%s was not restored: %w", e.Target, err), r.mark(e, was))
 	} else if err != nil {
-		return &Failure{error: usererr.Hint(fmt.Errorf("%s was NOT restored: %w", e.Target, err), r.endHint(e))}
+		return Failed(usererr.Hint(fmt.Errorf("%s was NOT restored: %w", e.Target, err), r.endHint(e)))
 	}
 	r.stage(e, "restored", "waiting for the state before the edit")
 	err = r.verify(ctx, t, Back)
@@ -67,13 +67,13 @@ func (r Runner) Undo(ctx context.Context, e *journal.Entry, t Target) error {
 		cause := fmt.Errorf("the undo of edit %s failed: %w", e.ID, err)
 		if why := hold(ctx, t, Forward); why != nil {
 			held := fmt.Errorf("%w\nthe undo stays in place, and the edit was NOT put back: %w%s", cause, why, losses(ctx, t))
-			return &Failure{usererr.Hint(errors.Join(held, r.mark(e, journal.Undone)),
-				"to get the edit back once that is safe, repeat the ktriage fix command that made it"), true}
+			return newFailure(usererr.Hint(errors.Join(held, r.mark(e, journal.Undone)),
+				"to get the edit back once that is safe, repeat the ktriage fix command that made it"), true)
 		}
 		return r.revert(ctx, e, t, Forward, was, cause)
 	}
 	if err = errors.Join(err, r.mark(e, journal.Undone)); err != nil {
-		return &Failure{fmt.Errorf("the previous content of %s was restored, but not verified: %w%s", e.Target, err, losses(ctx, t)), true}
+		return newFailure(fmt.Errorf("the previous content of %s was restored, but not verified: %w%s", e.Target, err, losses(ctx, t)), true)
 	}
 	lost := losses(ctx, t)
 	r.printOutcome(e, t, "undone", unverified.withLosses(lost), lost)
