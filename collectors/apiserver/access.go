@@ -33,7 +33,9 @@ var Accesses = windowFact("apiserver.access", "TLS handshake, authentication and
 		}
 		all := func(metrics.Series) (bool, bool) { return true, true }
 		a.Attempts = metrics.Growths(w, "authentication_attempts", all)[true]
-		a.Refused = metrics.Growths(w, "authentication_attempts", func(x metrics.Series) (bool, bool) { return true, x.Get("result") != "success" })[true]
+		a.Refused = metrics.Growths(w, "authentication_attempts", func(x metrics.Series) (bool, bool) {
+			return true, x.Get("result") == "failure" || x.Get("result") == "error"
+		})[true]
 		a.Handshakes = metrics.Growths(w, "apiserver_tls_handshake_errors_total", all)[true]
 		// Of 1.31 and later. Without such a webhook nothing is served.
 		name := func(x metrics.Series) (string, bool) { return x.Get("name"), true }
@@ -41,7 +43,7 @@ var Accesses = windowFact("apiserver.access", "TLS handshake, authentication and
 			a.Webhooks[n] = Authorizer{Calls: l}
 		}
 		for n, g := range metrics.Growths(w, "apiserver_authorization_webhook_evaluations_total", func(x metrics.Series) (string, bool) {
-			return x.Get("name"), x.Get("result") != "success" && x.Get("result") != "canceled"
+			return x.Get("name"), x.Get("result") == "error" || x.Get("result") == "timeout"
 		}) {
 			x := a.Webhooks[n]
 			x.Failed = g

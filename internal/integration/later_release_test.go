@@ -3,7 +3,7 @@ package integration
 import (
 	"fmt"
 	"regexp"
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/dev/tier"
@@ -38,8 +38,8 @@ func TestALaterReleaseRaisesNoAlarm(t *testing.T) {
 					}
 				}
 				got := in.diagnose(t)
-				if !strings.HasPrefix(got.Cluster.Version, "v1."+later) {
-					t.Errorf("got version %q, want 1.%s", got.Cluster.Version, later)
+				if !slices.Contains(got.Findings, checkResult{Check: "apiserver-version-eol", Status: "info"}) {
+					t.Error("the report does not say that the release is newer than the tables")
 				}
 				for _, p := range got.Problems {
 					if p.Status != "unknown" {

@@ -154,11 +154,14 @@ type diagnosis struct {
 	StartedAt       time.Time
 	Cluster         report.ClusterRef
 	Problems, Ended []reported
+	Findings        []checkResult
 	Changes         struct {
 		Changes []struct{ Kind, Check string }
 	}
 	exit int
 }
+
+type checkResult struct{ Check, Status string }
 
 type reported struct {
 	ID                                                       string
