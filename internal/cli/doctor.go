@@ -54,7 +54,8 @@ own. If that fails, it only prints a note.
 
 A run in which no function fails is recorded in the local state directory. Later
 runs say what has changed since, and put new problems before the ones it had.
---last-healthy=false or KTRIAGE_LAST_HEALTHY=false turns that off.
+--last-healthy=false or KTRIAGE_LAST_HEALTHY=false turns that off. A report that
+has plans is kept there too, for ktriage fix --problem.
 
 --upgrade-to reports instead what stands in the way of an upgrade: go (ok or
 warning), no-go (critical) or unknown.
@@ -153,6 +154,9 @@ outage, exits with 3 whatever --fail-on says.`,
 			}
 			defer a.noteUnreadInput(cmd, f.From)
 			outcome, err := a.Doctor(cmd.Context(), d)
+			if err == nil && len(f.From) == 0 && d.UpgradeTo == 0 {
+				a.storePlans(d, outcome.Report)
+			}
 			// A program that asked for a document gets one even for unreadable input.
 			if err == nil || outcome.Report != nil && out.format != "text" {
 				err = cmp.Or(out.write(a, outcome.Report), err)

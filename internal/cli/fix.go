@@ -23,8 +23,9 @@ apply it and test the work that had stopped. It ends with "fixed", "improved",
 "not fixed" or "cannot tell", and offers the next problem. Without a terminal,
 with --yes or with files, it only lists the steps of each problem.
 
---problem does the same for one problem of a report. With --yes, it applies
-only the plan that the report described, and never chooses between plans.
+--problem does the same for one problem of a report, by the ID of the problem or
+of its plan. With --yes, it applies only the plan that the report described,
+and never chooses between plans.
 
 With a recipe, show the plan, ask for confirmation and apply it. --yes skips the
 question; it requires --max-stall if the plan affects the etcd leader. The plan

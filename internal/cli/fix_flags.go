@@ -128,13 +128,14 @@ func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
 	f.node.Root = f.source.HostRoot
 	f.node.SSH.Deep = f.deep
 	d := run.DoctorOptions{
-		Source:     source,
-		Node:       f.node.options(),
-		Checks:     enabled,
-		Deep:       f.deep,
-		Baseline:   f.Baseline,
-		RecallOnly: true,
-		Passes:     func(run.Outcome) bool { return true },
+		Source:       source,
+		Node:         f.node.options(),
+		Checks:       enabled,
+		Deep:         f.deep,
+		Baseline:     f.Baseline,
+		RecallOnly:   true,
+		AppliesPlans: true,
+		Passes:       func(run.Outcome) bool { return true },
 	}
 	if dir, err := fix.ObjectJournal(a.Env, f.StateDirectory); err == nil {
 		d.Journal = dir

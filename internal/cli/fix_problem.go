@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/internal/config"
 	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/fix/dialogue"
+	"github.com/ktriage/ktriage/internal/fix/storedplan"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -48,6 +49,7 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 	var verdict proof.Verdict
 	switch {
 	case f.problem != "":
+		loop.Stored = a.loadPlans(x)
 		verdict, err = loop.Problem(cmd.Context(), f.problem)
 	case f.resume != "":
 		verdict, err = loop.Resume(cmd.Context(), f.resume)
@@ -67,6 +69,21 @@ func (a *app) fixProblems(cmd *cobra.Command, f *fixFlags) error {
 		return exitCode(ExitCritical)
 	}
 	return nil
+}
+
+// storePlans keeps a live report for fix --problem. If that fails, as on a read-only file system, fix diagnoses again.
+func (a *app) storePlans(d run.DoctorOptions, rep *report.Report) {
+	x := &fix.Fixer{Env: a.Env, Options: fix.Options{Source: d.Source}}
+	if store, err := x.StoredPlans(); err == nil && d.Source.Kube.Rereadable() {
+		_ = store.Save(x.SelectedCluster(), storedplan.Diagnosis{Report: rep, Route: d.Route()})
+	}
+}
+
+func (a *app) loadPlans(x *fix.Fixer) (stored storedplan.Diagnosis) {
+	if store, err := x.StoredPlans(); err == nil {
+		stored, _ = store.Load(x.SelectedCluster(), a.Now())
+	}
+	return stored
 }
 
 // selectForPlans returns the cluster that the diagnosis must show, if the kubeconfig has not settled that.

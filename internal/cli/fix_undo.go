@@ -39,7 +39,7 @@ func (a *app) undo(cmd *cobra.Command, f *editFlags, undo *edit.Undo) error {
 	x := a.fixer(cmd, f)
 	var record *sequence.Record
 	if store, err := x.PlanStore(); err == nil && f.Peer == "" {
-		if record, err = store.Find(undo.ID); err != nil && !errors.Is(err, fs.ErrPermission) { // the ID may be that of an edit
+		if record, err = store.Named(undo.ID); err != nil && !errors.Is(err, fs.ErrPermission) { // the ID may be that of an edit
 			return err
 		}
 	}

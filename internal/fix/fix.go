@@ -66,7 +66,8 @@ type Fixer struct {
 	api     *gate.API // see cluster.go
 	nearEnd *remoteedit.NearEnd
 	step    sequence.Call // set for a step of a plan
-	reverts *revertCache  // shared by the steps of a plan
+	// planChanged is when the latest step of the plan has ended that may have changed something.
+	planChanged time.Time
 }
 
 // Apply previews an action, asks, makes the change and verifies it. With hosts, it does so on each of them.
@@ -82,6 +83,8 @@ func (x *Fixer) Apply(ctx context.Context, action edit.Action, hosts []string) e
 		return x.ApplyPlanFile(ctx, a.File, true)
 	case *edit.TakeBack:
 		return x.takeBack(ctx, a.ID)
+	case *run.PlannedRevert:
+		return x.takeBackPlanned(ctx, a)
 	case *edit.Undo:
 		return x.undo(ctx, a)
 	case *edit.AdminRenewal:

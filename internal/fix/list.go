@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/fix/storedplan"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 )
@@ -76,4 +77,10 @@ func (x *Fixer) listPlans() error {
 func (x *Fixer) PlanStore() (sequence.Store, error) {
 	dir, err := x.StateDir(x.StateDirectory)
 	return sequence.StoreIn(dir), err
+}
+
+// StoredPlans returns the store of the plans that doctor has found.
+func (x *Fixer) StoredPlans() (storedplan.Store, error) {
+	dir, err := x.StateDir(x.StateDirectory)
+	return storedplan.Store{StateDir: dir, Version: x.Version}, err
 }

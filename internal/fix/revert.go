@@ -24,28 +24,44 @@ func (x *Fixer) takeBack(ctx context.Context, id string) error {
 	if id != "" && len(x.Source.From) > 0 {
 		return usererr.Usagef("--from only lists the changes in a capture; to take one back, run the command on the cluster")
 	}
-	found, err := x.findReverts(ctx, id != "")
+	all, err := x.findReverts(ctx, id != "")
 	if err != nil {
 		return err
-	}
-	if x.Wanted.IsZero() { // the change is that of the cluster which was diagnosed
-		x.Wanted = found.cluster
 	}
 	if id == "" {
-		return x.listReverts(found.all)
+		return x.listReverts(all)
 	}
-	r, err := chooseRevert(found.all, id)
+	r, err := chooseRevert(all, id)
 	if err != nil {
-		return err
-	}
-	if err := x.permitRevert(r); err != nil {
 		return err
 	}
 	return x.revert(ctx, r)
 }
 
-// permitRevert refuses a revert that needs more than the usual confirmation.
+// revertLasts is how long a revert is used as a diagnosis has found it. After that, something may depend on the change.
+const revertLasts = time.Minute
+
+// takeBackPlanned looks for a plan's revert again only if it is old, or if an earlier step may have changed its files.
+func (x *Fixer) takeBackPlanned(ctx context.Context, planned *run.PlannedRevert) error {
+	if now := x.Now(); planned.Found == nil || now.Sub(planned.Seen) >= revertLasts || planned.Seen.Before(x.planChanged) {
+		all, err := x.findReverts(ctx, true)
+		if err != nil {
+			return err
+		}
+		found, err := chooseRevert(all, planned.ID)
+		if err != nil {
+			return err
+		}
+		planned.Found, planned.Seen = &found, now
+	}
+	return x.revert(ctx, *planned.Found)
+}
+
+// permitRevert refuses a revert that is unsafe, or that needs more than the usual confirmation.
 func (x *Fixer) permitRevert(r run.Revert) error {
+	if r.IsUnsafe() {
+		return fmt.Errorf("change %s is not taken back: %s", r.ID, r.Unsafe)
+	}
 	if r.AddsOldKey && !x.TrustOldKeys {
 		err := fmt.Errorf("change %s is not taken back: an API server would trust a ServiceAccount key that it does not sign with", r.ID)
 		return usererr.Hint(err, "whoever has that key could sign tokens; if no key was replaced because it leaked, add --"+edit.TrustOldKeysFlag)
@@ -56,26 +72,11 @@ func (x *Fixer) permitRevert(r run.Revert) error {
 	return nil
 }
 
-// A revertCache has the reverts that a diagnosis has found. It lets a step use the diagnosis of its preview.
-type revertCache struct {
-	all     []run.Revert
-	cluster clusterid.Identity
-	hosts   []string
-	at      time.Time
-}
-
-// revertsLast is how long a diagnosis is used again. After that, something may depend on the change.
-const revertsLast = time.Minute
-
-// findReverts diagnoses the cluster as doctor does.
-func (x *Fixer) findReverts(ctx context.Context, seeksID bool) (revertCache, error) {
-	if known := x.reverts; known != nil && slices.Equal(known.hosts, x.hosts) && x.Now().Sub(known.at) < revertsLast {
-		return *known, nil
-	}
-	found := revertCache{hosts: x.hosts, at: x.Now()}
+// findReverts diagnoses the cluster as doctor does. A change is then made only on that cluster.
+func (x *Fixer) findReverts(ctx context.Context, seeksID bool) ([]run.Revert, error) {
 	enabled, err := x.Config.Enabled(nil)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
 	d := run.DoctorOptions{Source: x.Source, Checks: enabled, Baseline: x.Baseline, Node: run.NodeOptions{
 		Root: x.Source.HostRoot, Only: x.Source.HostRoot != "", ClusterNamed: x.ClusterNamed,
@@ -90,21 +91,19 @@ func (x *Fixer) findReverts(ctx context.Context, seeksID bool) (revertCache, err
 	}
 	all, outcome, err := env.Reverts(ctx, d, seeksID)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
 	if failure := x.Access.Failure(); len(all) == 0 && failure != nil {
-		return found, failure
+		return nil, failure
 	}
 	if len(all) == 0 && run.SawNothing(outcome.Report) {
-		return found, usererr.Hint(errors.New("neither the cluster nor a node could be read, so no change was found"), "ktriage doctor shows why")
+		return nil, usererr.Hint(errors.New("neither the cluster nor a node could be read, so no change was found"), "ktriage doctor shows why")
 	}
 	x.Access.Dismiss() // a revert on a node does not need the API server
-	found.all = all
-	found.cluster, _ = clusterid.Parse(outcome.Report.Cluster.ID)
-	if x.reverts != nil {
-		*x.reverts = found
+	if x.Wanted.IsZero() {
+		x.Wanted, _ = clusterid.Parse(outcome.Report.Cluster.ID)
 	}
-	return found, nil
+	return all, nil
 }
 
 func (x *Fixer) listReverts(all []run.Revert) error {
@@ -119,12 +118,9 @@ var errNoChange = errors.New("no change has the ID")
 
 func chooseRevert(all []run.Revert, id string) (run.Revert, error) {
 	i := slices.IndexFunc(all, func(r run.Revert) bool { return r.ID == id })
-	switch {
-	case i < 0:
+	if i < 0 {
 		return run.Revert{}, usererr.Hint(fmt.Errorf("%w %q: it was taken back or changed again, or this run cannot see it", errNoChange, id),
 			"ktriage fix revert without an ID lists the present changes; for a file in a report from another machine, add --baseline with a healthy report")
-	case all[i].IsUnsafe():
-		return run.Revert{}, fmt.Errorf("change %s is not taken back: %s", id, all[i].Unsafe)
 	}
 	return all[i], nil
 }
@@ -145,6 +141,9 @@ func (x *Fixer) revertCommand(r run.Revert) string {
 }
 
 func (x *Fixer) revert(ctx context.Context, r run.Revert) error {
+	if err := x.permitRevert(r); err != nil {
+		return err
+	}
 	switch source := term.Clean(r.Source); {
 	case !x.isStep():
 		fmt.Fprintf(x.Stdout, "taking back change %s, with the values from %s\n", r.ID, source)

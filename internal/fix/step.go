@@ -31,14 +31,14 @@ type Limits struct {
 // Engine returns the engine of a plan. Each step gets a copy of the Fixer, so it runs as its own command would.
 // configured is the source that a command without connection flags would have.
 func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
-	reverts := new(revertCache)
+	var changed time.Time
 	return func(ctx context.Context, call sequence.Call) (sequence.Result, error) {
 		defer x.EraseProgress()
 		step, err := x.forStep(call)
 		if err != nil {
 			return sequence.Refused, err
 		}
-		step.reverts = reverts
+		step.planChanged = changed
 		action := call.Action
 		switch a := action.(type) {
 		case *edit.Recipe:
@@ -58,7 +58,7 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		err = step.applyAsStep(ctx, action, &x.Console)
 		result := ResultOf(err)
 		if !call.DryRun && result != sequence.Unneeded {
-			*reverts = revertCache{}
+			changed = x.Now()
 		}
 		if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok {
 			call.Route.Exec = true

@@ -35,6 +35,8 @@ type DoctorOptions struct {
 	Quick      bool // finish early, unless an option needs the window
 	LooksOnce  bool // the run is not repeated for work that has just begun to wait
 	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
+	// AppliesPlans gives each step that takes a change back a [PlannedRevert].
+	AppliesPlans bool
 
 	Wait    time.Duration  // how long to repeat the run until it passes
 	Despite []string       // the checks and problem IDs whose warnings do not keep it from passing
@@ -165,6 +167,7 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	j.UpgradeTo = d.UpgradeTo
 	j.listsReverts = d.listsReverts
 	j.seeksRevert = d.seeksRevert
+	j.plansReverts = d.AppliesPlans
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0 &&
 		d.Workload.Name == "" // the first critical cause may not be the workload's
 	j.viewFlags = d.ViewFlags()

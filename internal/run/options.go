@@ -37,9 +37,8 @@ type Options struct {
 	QPS         float64
 	MaxInFlight int
 	Budget      live.Budget
-	// Burst and MinQueueWait are those of [live.Config].
-	Burst        int
-	MinQueueWait time.Duration
+	// IsLook marks a short look of ktriage fix. Its window may be under a second. See [Options.pace].
+	IsLook bool
 
 	Logs       bool
 	LogLines   int
@@ -55,7 +54,7 @@ type Options struct {
 func (opts Options) Validate() error {
 	past := opts.windowIsPast()
 	switch {
-	case opts.Window < time.Second:
+	case opts.Window < time.Second && !opts.IsLook:
 		return usererr.Usagef("--window %s is too short; it must be at least 1s", opts.Window)
 	case opts.Prometheus.URL != "" && len(opts.From) > 0:
 		return usererr.Usagef("--prometheus needs a live cluster and cannot be used with --from")
@@ -81,6 +80,25 @@ func (opts Options) Validate() error {
 		return usererr.Usagef("--max-in-flight must be above 0, got %d", opts.MaxInFlight)
 	}
 	return opts.Probe.Validate()
+}
+
+const (
+	// lookBurst is more than the requests of a diagnosis of three nodes. The usual rate would spread those over six seconds.
+	lookBurst = 300
+	// lookQueueWait is how long a request may wait for its turn under the default window.
+	lookQueueWait = 15 * time.Second
+)
+
+// pace returns the burst and the queue wait of [live.Config]. The rate limit neither delays a look nor leaves requests out of it.
+// The limit on requests in flight still protects the server, and a rate that the operator has lowered stays.
+func (opts Options) pace() (burst int, queueWait time.Duration) {
+	if !opts.IsLook {
+		return 0, 0
+	}
+	if opts.QPS >= live.DefaultQPS {
+		burst = lookBurst
+	}
+	return burst, lookQueueWait
 }
 
 // windowIsPast reports whether Window is the period to read from Prometheus. A configured

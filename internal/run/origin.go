@@ -90,11 +90,12 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 		}
 		request = d
 	}
+	burst, queueWait := opts.pace()
 	src, err := live.New(live.Config{
 		Kubeconfig: &opts.Kube, Context: opts.Kube.Overrides.CurrentContext, Server: opts.Kube.Overrides.ClusterInfo.Server,
 		Version: env.Version, Etcd: opts.Etcd, NodeName: node, ForwardToken: opts.ForwardToken, MetricsAccount: opts.MetricsAccount,
 		Logs: opts.logBounds(), RequestTimeout: request, MaxInFlight: opts.MaxInFlight,
-		QPS: opts.QPS, Burst: opts.Burst, MinQueueWait: opts.MinQueueWait,
+		QPS: opts.QPS, Burst: burst, MinQueueWait: queueWait,
 		Budget: opts.Budget, HostRoot: opts.HostRoot, Getenv: env.Getenv, Access: env.Access,
 		LocalEtcds: func() []map[string]string { return machine.EtcdSettings(machine.Config{Root: opts.HostRoot}) },
 		LocalAPIServer: func() (flags map[string]string) {

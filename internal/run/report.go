@@ -58,6 +58,8 @@ type Job struct {
 	listsReverts bool
 	// seeksRevert adds those that only an error points to, because the run that has printed an ID may have seen it.
 	seeksRevert bool
+	// plansReverts is [DoctorOptions.AppliesPlans].
+	plansReverts bool
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
@@ -172,6 +174,9 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	rep.FinishedEarly, rep.NotRun = own.FinishedEarly, judge.CountNotRun(result.Findings)
 	if o.Meta == nil {
 		rep.AddPlans(report.Site{Connection: env.Connection, ViewFlags: j.viewFlags, LocalNode: localNodeOf(own)})
+		if j.plansReverts {
+			planReverts(rep, func() []Revert { return env.listReverts(result, own, doc.Logins) })
+		}
 		env.remember(ctx, memory, j, rep, filecopy.Read(result.Viewpoints()))
 	}
 	if m.Episode != nil {

@@ -115,9 +115,9 @@ func newSSHPlan(s SSHOptions, opts Options) *sshPlan {
 	}
 	c := sshnode.Client{Binary: sshnode.Self(), Command: "capture", Args: args, Limit: opts.Timeout + 20*time.Second, Logins: sshnode.NewGate()}
 	return &sshPlan{s.Hosts, s.Revisit, func(ctx context.Context, host string, how visitStyle) (sshnode.Capture, *collectors.Gap) {
-		c, window := c, opts.Window
+		c, window := c, max(opts.Window, glanceWindow)
 		if how.isGlance {
-			window = min(window, glanceWindow)
+			window = glanceWindow
 		}
 		if c.Args = append(slices.Clone(args), "--window="+window.String()); how.isBrief {
 			c.Args = append(c.Args, "--"+BriefFlag)

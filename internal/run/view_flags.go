@@ -10,6 +10,12 @@ func (d DoctorOptions) Route() command.Route {
 	return command.Route{SSH: d.Node.SSH.On, Hosts: d.Node.SSH.Hosts, Exec: d.Source.Etcd.ViaExec}
 }
 
+// WithRoute returns the options with other ways into the cluster.
+func (d DoctorOptions) WithRoute(route command.Route) DoctorOptions {
+	d.Node.SSH.On, d.Node.SSH.Hosts, d.Source.Etcd.ViaExec = route.SSH, route.Hosts, route.Exec
+	return d
+}
+
 // ViewFlags returns the flags, besides those of the connection, with which ktriage fix sees what this run sees.
 func (d DoctorOptions) ViewFlags() command.Args {
 	flags := d.Route().Flags()

@@ -133,6 +133,7 @@ func (l *Loop) waitAfter(record *sequence.Record) time.Duration {
 // carryOut applies the steps, and says whether the problem is gone. The caller holds the lock.
 func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *sequence.Record, view run.DoctorOptions) (proof.Result, error) {
 	states := l.statesOf(record)
+	record.Obstacle = "" // of an earlier attempt
 	l.draw(func(*layout.Screen) {})
 	wait := l.waitAfter(record)
 	if err := runner.Apply(ctx, record); err != nil {
@@ -142,6 +143,9 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 			return proof.Result{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
 		}
 		l.printError(err)
+		if failure, hasFailed := errors.AsType[*txn.Failure](err); hasFailed {
+			record.Obstacle = failure.Obstacle
+		}
 		if !record.HasOnlyTidyingLeft() {
 			wait = 0
 		}
@@ -150,10 +154,14 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.diagnosedCluster = now
 	}
 	earlier := l.latest
-	wasHeld := !l.changeBegan.IsZero() && l.Console.Now().Sub(l.changeBegan) >= heldTime
 	x := record.Problem
 	x.IsStopgap = x.IsStopgap && record.Stage == sequence.Applied
-	result := l.prove(ctx, x, view, wait, wasHeld)
+	w := l.newWatch(x, view)
+	w.wasHeld = !l.changeBegan.IsZero() && l.Console.Now().Sub(l.changeBegan) >= heldTime
+	if dependsOnPause(record) { // any check may show that the owner syncs all the same
+		w.closingChecks = view.Checks
+	}
+	result := w.prove(ctx, wait)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {
 		result.Verdict = proof.CannotTell
 		result.Evidence = append([]string{"the problem is not reported now, but the plan has stopped before its end"}, result.Evidence...)
@@ -163,6 +171,9 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	l.recordVerdict(record, result, states)
 	l.draw(func(s *layout.Screen) {
 		fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)
+		if record.Obstacle != "" {
+			s.Row("Obstacle", layout.Sentence("the plan cannot work, because "+record.Obstacle))
+		}
 		addSources(s, record)
 		l.addSequel(s, record, result)
 	})
@@ -171,31 +182,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 		l.offerUndo(ctx, record)
 	}
 	if hasPassed {
-		l.succeed(ctx, success{record.Problem, earlier, result.Repaired})
+		l.succeed(ctx, success{proof: record.Problem, before: earlier, at: result.Repaired})
 	}
 	return result, nil
-}
-
-// succeed prepares for the next problem. The diagnosis of a proof has a short window and no probe, so it may lack one.
-// It may also take the burst of work after the repair for one, such as two preemption attempts in a second.
-func (l *Loop) succeed(ctx context.Context, s success) {
-	l.success = &s
-	if l.Interactive || l.View.Source.Probe.On || hasOtherRate(s.before, s.proof) || hasOtherRate(l.latest, s.proof) {
-		l.refresh(ctx)
-	}
-}
-
-// hasOtherRate reports whether another problem of a report shows only over a whole window, which a proof does not wait for.
-func hasOtherRate(rep *report.Report, repaired proof.Proof) bool {
-	return slices.ContainsFunc(rep.Problems, func(p report.Problem) bool { return p.ID != repaired.ID && proof.Of(rep, p).NeedsWindow })
-}
-
-// refresh diagnoses the cluster again. If that fails, the latest report stays.
-func (l *Loop) refresh(ctx context.Context) {
-	l.Console.ProgressNote("diagnosing the cluster again")
-	err := l.diagnose(ctx, l.View)
-	l.Console.EraseProgress()
-	if err != nil {
-		l.printError(err)
-	}
 }

@@ -35,10 +35,14 @@ func stateOf(p report.Problem) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, p.ID, p.Status)))
 }
 
-// openRepairs returns a problem's repairs without the plans that this run has tried in the same state.
+// openRepairs returns a problem's repairs without the plans that this run has tried in the same state, or that cannot work.
 func (l *Loop) openRepairs(p report.Problem) []report.Repair {
 	return slices.DeleteFunc(p.Repairs(), func(repair report.Repair) bool {
-		return hasPlan(repair) && l.tried[attempt{planOf(repair.Plan.ID), stateOf(p)}]
+		if !hasPlan(repair) {
+			return false
+		}
+		plan := planOf(repair.Plan.ID)
+		return l.blocked[plan.Steps] || l.tried[attempt{plan: plan, state: stateOf(p)}]
 	})
 }
 
@@ -59,12 +63,18 @@ func (l *Loop) refuseRepeat(record *sequence.Record, state string) error {
 	earlier, _ := l.Store.Records() // ktriage fix undo --list reports an unreadable one
 	for _, e := range earlier {
 		age := l.Console.Now().Sub(e.FailedAt)
-		isSame := e.Cluster == record.Cluster && planOf(e.Plan) == planOf(record.Plan) && slices.Contains(e.FailedIn, state)
-		if !isSame || age >= failureCountsFor {
+		if e.Cluster != record.Cluster || age >= failureCountsFor {
 			continue
 		}
-		err := fmt.Errorf("this plan did not end the problem %s ago, and the problem is the same, so nothing was changed",
-			checks.Span(age.Round(time.Second)))
+		var err error
+		switch plan, ago := planOf(record.Plan), checks.Span(age.Round(time.Second)); {
+		case e.Obstacle != "" && planOf(e.Plan).Steps == plan.Steps:
+			err = fmt.Errorf("this plan failed %s ago, because %s, so nothing was changed", ago, e.Obstacle)
+		case planOf(e.Plan) == plan && slices.Contains(e.FailedIn, state):
+			err = fmt.Errorf("this plan did not end the problem %s ago, and the problem is the same, so nothing was changed", ago)
+		default:
+			continue
+		}
 		again := l.fixCommand(record.Route(), "--problem", record.Plan, "--again")
 		return usererr.Hint(err, "if you have removed what made it fail:\n  "+again)
 	}
@@ -85,6 +95,12 @@ func (l *Loop) recordVerdict(record *sequence.Record, result proof.Result, state
 	record.FailedIn = nil
 	states := slices.Concat(statesBefore, l.statesOf(record))
 	l.markTried(record.Plan, states...)
+	if record.Obstacle != "" {
+		if l.blocked == nil {
+			l.blocked = map[string]bool{}
+		}
+		l.blocked[planOf(record.Plan).Steps] = true
+	}
 	wasTriedInFull := record.Stage == sequence.Applied || record.Stage == sequence.Failed
 	if result.Verdict == proof.NotFixed && wasTriedInFull {
 		record.FailedIn = states

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -50,6 +49,10 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 				t.hasDeclined = true
 				break
 			}
+			if p, found = l.settle(ctx, p); !found {
+				l.draw(func(s *layout.Screen) { s.Row("Note", "A whole diagnosis does not find that problem any more.") })
+				continue
+			}
 			l.draw(func(s *layout.Screen) { fixview.Cause(s, l.latest, p, l.Verbose) })
 		}
 		widened, err := l.offerWiderView(ctx, p)
@@ -84,21 +87,6 @@ func (l *Loop) nextProblem(t tour) (report.Problem, bool) {
 		}
 	}
 	return report.Problem{}, false
-}
-
-// A success is a plan whose proof has passed.
-type success struct {
-	proof  proof.Proof
-	before *report.Report
-	at     time.Time // the end of the plan
-}
-
-// isOver reports whether a problem of the latest report is only what an outage or the last repair has left behind.
-func (l *Loop) isOver(p report.Problem) bool {
-	if proof.IsAftermath(p) || l.success == nil {
-		return proof.IsAftermath(p)
-	}
-	return l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
 }
 
 // note takes the end of the work on one problem. One that is fixed may come again with another cause.

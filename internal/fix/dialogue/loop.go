@@ -3,6 +3,9 @@
 //
 // Its entry points return a verdict if they have changed something. An error without a verdict means that nothing was changed.
 //
+// One command diagnoses at most once, unless something goes wrong. A plan that doctor has stored needs only a look at its
+// problem's checks (lookup.go). The proof repeats its own checks (watch.go), and its last look says what is left (remaining.go).
+//
 // An ID that no problem has any longer is refused, unless a present problem's plan has the very same steps.
 package dialogue
 
@@ -18,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/fix/sequence"
+	"github.com/ktriage/ktriage/internal/fix/storedplan"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/run"
@@ -35,6 +39,8 @@ type Loop struct {
 	// View says what a diagnosis sees. It gains the routes that the operator allows for that.
 	View     run.DoctorOptions
 	Diagnose func(context.Context, run.DoctorOptions) (*report.Report, error)
+	// Stored is the latest report of doctor on this machine. It may be zero.
+	Stored storedplan.Diagnosis
 	// RunCanary may be nil. Functions are then only observed.
 	RunCanary canary.Runner
 
@@ -67,9 +73,13 @@ type Loop struct {
 	allowed command.Route
 	// tried has the plans that this run has applied or was refused, with the state of their problem.
 	tried map[attempt]bool
+	// blocked has the steps of the plans that have failed on a permanent error.
+	blocked map[string]bool
 	// latest is the newest report, and diagnosedCluster the cluster that was selected when the first diagnosis began.
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
+	// isPartial says that the latest report has only the checks of [proof.Proof.ChecksAfter].
+	isPartial        bool
 	success          *success  // the last one
 	changeBegan      time.Time // the latest step that changes a setting
 	hasPrinted       bool
@@ -108,7 +118,7 @@ func (l *Loop) print(content func(*layout.Screen)) {
 func (l *Loop) diagnose(ctx context.Context, view run.DoctorOptions) error {
 	rep, err := l.see(ctx, view)
 	if err == nil {
-		l.latest = rep
+		l.latest, l.isPartial = rep, false
 	}
 	return err
 }
@@ -118,7 +128,8 @@ func (l *Loop) see(ctx context.Context, view run.DoctorOptions) (*report.Report,
 	if l.latest == nil {
 		l.diagnosedCluster = l.Cluster()
 	}
-	rep, err := l.Diagnose(ctx, paced(view))
+	view.Source.IsLook = view.Source.WindowSet && view.Source.Window <= rateWindow
+	rep, err := l.Diagnose(ctx, view)
 	if now := l.Cluster(); now != l.diagnosedCluster {
 		return nil, fmt.Errorf("%s is selected now, in place of %s", now, l.diagnosedCluster)
 	}

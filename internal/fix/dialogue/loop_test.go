@@ -29,6 +29,7 @@ import (
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // A fault is reported until the command that cures it has run.
@@ -40,6 +41,8 @@ type fault struct {
 	// overSSH replaces the steps in a diagnosis that sees the nodes.
 	overSSH  []report.Remedy
 	symptoms []report.Symptom
+	// isRate says that it is found in metrics.
+	isRate bool
 }
 
 type cluster struct {
@@ -55,6 +58,10 @@ type cluster struct {
 	// diagnosisTime passes with each diagnosis.
 	diagnosisTime time.Duration
 	functions     []function.Status
+	// obstacle is that of the failing command.
+	obstacle string
+	// looks has the view of each diagnosis.
+	looks []run.DoctorOptions
 }
 
 func newCluster(t *testing.T, faults ...fault) *cluster {
@@ -86,11 +93,17 @@ func then(args string) report.Remedy {
 }
 
 func (c *cluster) diagnose(_ context.Context, view run.DoctorOptions) (*report.Report, error) {
-	c.now = c.now.Add(c.diagnosisTime)
+	c.now, c.looks = c.now.Add(c.diagnosisTime), append(c.looks, view)
 	rep := &report.Report{StartedAt: c.now, Functions: c.functions, Status: checks.OK, Totals: report.Totals{OK: 1}}
 	for _, f := range c.faults {
 		finding := report.Finding{Check: checks.ID("check-" + f.id), Target: collectors.Target{Component: collectors.Webhooks, Name: f.id}}
 		finding.Subject = condition.Ref{Kind: "Webhook", Name: f.id}
+		if f.isRate {
+			finding.ReadFrom.Data = []collectors.SourceName{collectors.SourceName(collectors.Scrape)}
+		}
+		if view.Checks != nil && !slices.ContainsFunc(view.Checks, func(c *checks.Check) bool { return c.ID == finding.Check }) {
+			continue
+		}
 		steps := f.steps
 		if view.Node.SSH.On && f.overSSH != nil {
 			steps = f.overSSH
@@ -127,6 +140,9 @@ func (c *cluster) engine(ctx context.Context, call sequence.Call) (sequence.Resu
 	case line == "ktriage fix "+c.refused:
 		return sequence.Refused, errors.New("a guard has failed")
 	case line == "ktriage fix "+c.failing:
+		if c.obstacle != "" {
+			return sequence.Restored, txn.Failed(&txn.Blocked{Obstacle: c.obstacle})
+		}
 		return sequence.Restored, errors.New("it did not start")
 	}
 	c.applied = append(c.applied, line)
@@ -279,6 +295,25 @@ func TestFailedPlanIsRefusedInTheSameState(t *testing.T) {
 	s = c.session(t, true, "y", "y", "y")
 	s.expect(proof.NotFixed, false)(s.Guide(t.Context()))
 	c.wantApplied(t, "object a/1 --delete", "object a/1 --delete")
+}
+
+func TestAPlanWithAPermanentErrorIsNotOfferedAgain(t *testing.T) {
+	const scaleUp, bypass = "object deployment/policy --set spec.replicas=1", "object validatingwebhookconfiguration/policy --delete"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(scaleUp), step(bypass)}, cure: scaleUp})
+	c.failing, c.obstacle = scaleUp, "pod policy-1 cannot get its image (ErrImageNeverPull)"
+	s := c.session(t, true, "1", "y", "y", "y", "n", "y", "y")
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		if len(c.applied) > 0 { // the bypass gives the problem another state
+			c.faults[0].status = checks.Warning
+		}
+		return c.diagnose(ctx, view)
+	}
+	s.expect(proof.NotFixed, false, "NOT FIXED", "cannot work, because pod policy-1 cannot get its image", "next plan")(s.Problem(t.Context(), "aa"))
+	if offers := strings.Count(s.output.String(), "Show the next plan"); offers != 1 {
+		t.Errorf("got %d further plans, want only the bypass:\n%s", offers, s.output)
+	}
+	s = c.session(t, false)
+	s.expect("", true, "this plan failed", "ErrImageNeverPull", "--again")(s.Problem(t.Context(), c.planID()))
 }
 
 func TestUnseenResultIsNoSuccess(t *testing.T) {

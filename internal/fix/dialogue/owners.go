@@ -30,6 +30,10 @@ func withReverts(result proof.Result, record *sequence.Record, latest *report.Re
 	return result
 }
 
+func dependsOnPause(record *sequence.Record) bool {
+	return slices.ContainsFunc(record.Steps, func(step sequence.Step) bool { return len(step.Remedy.Lift) > 0 })
+}
+
 // isSyncingAnyway reports whether a step depends on the pause of an Application whose sync began between the diagnosis and that pause.
 func isSyncingAnyway(step sequence.Step, latest *report.Report) bool {
 	isOfStep := func(e checks.Evidence) bool {

@@ -18,7 +18,7 @@ const resumeWithin = time.Hour
 
 // Resume applies the steps that a plan has left.
 func (l *Loop) Resume(ctx context.Context, id string) (proof.Verdict, error) {
-	record, err := l.Store.Find(id)
+	record, err := l.Store.Named(id)
 	if err != nil {
 		return "", err
 	}

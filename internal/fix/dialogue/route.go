@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate/txn"
@@ -114,9 +113,7 @@ func (l *Loop) widenView(ctx context.Context, route command.Route, purpose strin
 
 // diagnoseOverSSH gives the view some hosts, or all that ktriage finds, unless the diagnosis with them fails.
 func (l *Loop) diagnoseOverSSH(ctx context.Context, hosts []string) (widened bool, err error) {
-	wider := l.View
-	wider.Node.SSH.On = true
-	wider.Node.SSH.Hosts = hosts
+	wider := l.View.WithRoute(command.Route{SSH: true, Hosts: hosts, Exec: l.View.Route().Exec})
 	l.Console.ProgressNote("diagnosing the nodes")
 	if err := l.diagnose(ctx, wider); err != nil {
 		return false, err
@@ -157,10 +154,4 @@ func routeIn(steps []report.Remedy) (command.Route, bool) {
 		return command.Route{SSH: true, Hosts: step.Diagnosis.Route.Hosts}, true
 	}
 	return command.Route{}, false
-}
-
-func withoutRoutes(view run.DoctorOptions) run.DoctorOptions {
-	view.Node.SSH = run.SSHOptions{}
-	view.Source.Etcd.ViaExec = false
-	return view
 }

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
-	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -33,21 +31,6 @@ func TestNodesBehindALoadBalancerAreFoundFromOneOfThem(t *testing.T) {
 	c.wantApplied(t, ofAll)
 }
 
-func TestAPlanThatOnlyTheReportsViewHasNeedsNoWindow(t *testing.T) {
-	const edit = "manifest etcd --untab --ssh=cp-1"
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(edit)}, cure: edit, overSSH: []report.Remedy{step("revert 123456")}})
-	s := c.session(t, false)
-	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
-	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
-		if view.Source.Window != stateWindow {
-			t.Errorf("a diagnosis has the window %s", view.Source.Window)
-		}
-		return c.diagnose(ctx, view)
-	}
-	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
-	c.wantApplied(t, edit)
-}
-
 func TestAPersonGetsThePlanOfTheWiderDiagnosis(t *testing.T) {
 	const better = "revert 123456"
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("manifest etcd --untab --ssh=cp-1")}, cure: better, overSSH: []report.Remedy{step(better)}})
@@ -55,23 +38,6 @@ func TestAPersonGetsThePlanOfTheWiderDiagnosis(t *testing.T) {
 	s.View.Node.SSH = run.SSHOptions{On: true, Hosts: []string{"cp-1"}}
 	s.expect(proof.Fixed, false, "The plan has changed")(s.Problem(t.Context(), c.planID()))
 	c.wantApplied(t, better)
-}
-
-func TestAPlanThatNeedsExecIsFoundOnASlowServer(t *testing.T) {
-	const move = "etcd-move-leader --to cp-1 --etcd-via exec"
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(move)}, cure: move})
-	s := c.session(t, false)
-	s.View.Source.Timeout, s.View.Source.Etcd.ViaExec = time.Minute, true
-	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
-		rep, err := c.diagnose(ctx, view)
-		rep.DurationSeconds = 20
-		if seesLink := !view.Source.Etcd.ViaExec && view.Source.Window == run.MaxWindow; !seesLink && len(c.applied) == 0 {
-			rep.Problems = []report.Problem{{ID: "bb", Status: checks.Warning, Budget: &budget.Budget{}}}
-		}
-		return rep, err
-	}
-	s.expect(proof.Fixed, false)(s.Problem(t.Context(), c.planID()))
-	c.wantApplied(t, move)
 }
 
 func TestAFirstLookAtASlowClusterIsCutShortAndNotUsed(t *testing.T) {

@@ -18,8 +18,10 @@ const (
 	// stateWindow is the shortest window of a diagnosis, and rateWindow the shortest that shows a rate.
 	stateWindow = time.Second
 	rateWindow  = 5 * time.Second
-	// diagnoseEvery is how often a failing proof gets a whole diagnosis, which looks for what makes it fail.
-	diagnoseEvery = 10 * time.Second
+	// diagnoseAfter is when a failing proof gets a whole diagnosis, which looks for what makes it fail. Others follow after each settleTime.
+	diagnoseAfter = 10 * time.Second
+	// sayEvery is how often the wait is mentioned without a terminal.
+	sayEvery = 10 * time.Second
 	// settleTime is how long an obstacle must stay before ktriage gives up. It outlasts the 15 seconds of a leader's Lease.
 	settleTime = 20 * time.Second
 	// reconnectTime is how long clients of an API server that was down may take to list again, and then to get their Lease.
@@ -37,8 +39,12 @@ type watch struct {
 	view     run.DoctorOptions
 	repaired time.Time
 	trial    *trial
+	// wasHeld says that the last change has been watched for a late crash already.
+	wasHeld bool
+	// closingChecks are those of the look that gives the result.
+	closingChecks []*checks.Check
 
-	diagnosed time.Time // the latest whole diagnosis
+	nextDiagnosis time.Time // a whole one
 	// obstacle is what has kept the proof from passing in each whole diagnosis since obstacleSince.
 	obstacle      obstacle
 	obstacleSince time.Time
@@ -55,44 +61,78 @@ type obstacle struct {
 	problemID string
 }
 
-// prove watches a proof until it has passed, cannot pass, or the time is up. It looks at least once.
-//
-// While a test fails, most looks run only the proof's own checks. The result always comes from a whole diagnosis. That is
-// also a second look, which catches a fault that returns at once, such as a webhook that a GitOps controller creates again.
-// If the last change has been watched already, as wasHeld says, the first look is a whole one.
-func (l *Loop) prove(ctx context.Context, x proof.Proof, view run.DoctorOptions, limit time.Duration, wasHeld bool) proof.Result {
-	w := watch{Loop: l, proof: x, view: watchingView(view, x), repaired: l.Console.Now()}
-	w.diagnosed = w.repaired
+// A scope says which checks a look runs.
+type scope int
+
+const (
+	ofProof scope = iota
+	// closing adds those that say what is left. It is also a second look, which catches a fault that returns at once,
+	// such as a webhook that a GitOps controller creates again.
+	closing
+	whole
+)
+
+func (l *Loop) newWatch(x proof.Proof, view run.DoctorOptions) *watch {
+	now := l.Console.Now()
+	return &watch{
+		Loop: l, proof: x, view: watchingView(view, x), repaired: now, nextDiagnosis: now.Add(diagnoseAfter),
+		closingChecks: x.ChecksAfter(view.Checks, l.latest),
+	}
+}
+
+// prove watches the proof until it has passed, cannot pass, or the time is up. It looks at least once.
+// FIXED comes from a closing look or a whole one, and any other result from a whole one.
+func (w *watch) prove(ctx context.Context, limit time.Duration) proof.Result {
 	if limit > 0 {
-		w.trial = l.startTrial(ctx, x)
+		w.trial = w.startTrial(ctx, w.proof)
 		defer w.trial.stop()
 	}
-	defer l.Console.EraseProgress()
-	l.progress("checking whether the problem is gone")
+	defer w.Console.EraseProgress()
+	w.progress("checking whether the problem is gone")
 	var result proof.Result
 	said := w.repaired
 	for looks := 0; ; looks++ {
-		elapsed := l.Console.Now().Sub(w.repaired)
-		isLast := elapsed >= limit && (looks > 0 || x.NeedsWindow)
-		mayHavePassed := (looks == 0 && wasHeld) || (looks > 0 && result.Verdict != proof.NotFixed)
-		isWhole := isLast || mayHavePassed || x.NeedsWindow || l.Console.Now().Sub(w.diagnosed) >= diagnoseEvery
-		seen := w.look(ctx, isWhole)
+		elapsed := w.Console.Now().Sub(w.repaired)
+		isLast := elapsed >= limit && (looks > 0 || w.proof.NeedsWindow)
+		s := w.scopeAfter(result, isLast)
+		seen := w.look(ctx, s)
 		result = w.rememberGrowth(seen)
-		isRemembered := result.Verdict != seen.Verdict
-		if isLast || ctx.Err() != nil || (isWhole && !isRemembered && (result.Verdict == proof.Fixed || w.cannotPass(result))) {
+		hasPassed := s != ofProof && result.Verdict == proof.Fixed
+		hasGivenUp := s == whole && result.Verdict == seen.Verdict && w.cannotPass(result)
+		if isLast || ctx.Err() != nil || hasPassed || hasGivenUp {
 			result.Repaired = w.repaired
-			result.Took = l.Console.Now().Sub(w.repaired)
+			result.Took = w.Console.Now().Sub(w.repaired)
 			return result
 		}
 		if result.Verdict == proof.Fixed || elapsed >= limit {
 			continue
 		}
-		if now := l.Console.Now(); now.Sub(said) >= diagnoseEvery || l.Console.ShowsProgress() {
+		if now := w.Console.Now(); now.Sub(said) >= sayEvery || w.Console.ShowsProgress() {
 			said = now
-			l.progress("waiting for up to %s%s: %s", checks.Span(limit), w.reasonToWait(), result.Evidence[0])
+			w.progress("waiting for up to %s%s: %s", checks.Span(limit), w.reasonToWait(), result.Evidence[0])
 		}
 		w.pause(ctx, min(elapsed/10, longestPause))
 	}
+}
+
+// scopeAfter returns the scope of the look that follows a result. The result before the first look is zero.
+func (w *watch) scopeAfter(previous proof.Result, isLast bool) scope {
+	mayHavePassed := previous.Verdict == proof.Fixed || (previous.Verdict == "" && w.wasHeld)
+	hasJustStoppedShort := hasStoppedShort(previous) && w.obstacle == obstacle{}
+	switch {
+	case isLast, w.proof.NeedsWindow:
+		return whole
+	case mayHavePassed:
+		return closing
+	case hasJustStoppedShort, !w.Console.Now().Before(w.nextDiagnosis):
+		return whole
+	}
+	return ofProof
+}
+
+// hasStoppedShort reports whether a result is not FIXED, although no test fails or waits.
+func hasStoppedShort(r proof.Result) bool {
+	return r.Verdict == proof.Improved || (r.Verdict == proof.CannotTell && r.IsFinal())
 }
 
 // watchingView returns the view of a whole diagnosis after a repair.
@@ -112,13 +152,16 @@ func watchingView(view run.DoctorOptions, x proof.Proof) run.DoctorOptions {
 	return view
 }
 
-func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
+func (w *watch) look(ctx context.Context, s scope) proof.Result {
 	view := w.view
-	if !isWhole {
+	switch s {
+	case ofProof:
 		view.Checks = w.proof.Checks(view.Checks)
 		view.Source.NoFollowUp = view.Source.NoFollowUp || !w.proof.ReadsLogs
 		view.Source.Logs = view.Source.Logs && w.proof.ReadsLogs
 		view.Node.SSH.On = view.Node.SSH.On && len(w.proof.Viewpoints) > 0
+	case closing:
+		view.Checks = w.closingChecks
 	}
 	rep, err := w.see(ctx, view)
 	if err != nil {
@@ -127,13 +170,16 @@ func (w *watch) look(ctx context.Context, isWhole bool) proof.Result {
 	seen := proof.Observation{Report: rep, Repaired: w.repaired}
 	seen.Canaries, seen.AwaitsCanary = w.trial.results()
 	result := w.proof.Judge(seen)
-	if isWhole && seen.AwaitsCanary && result.Verdict == proof.CannotTell { // that is quicker than another diagnosis
+	if seen.AwaitsCanary && result.Verdict == proof.CannotTell { // that is quicker than another look
 		w.pause(ctx, longestPause)
 		seen.Canaries, seen.AwaitsCanary = w.trial.results()
 		result = w.proof.Judge(seen)
 	}
-	if isWhole {
-		w.latest, w.diagnosed = rep, w.Console.Now()
+	if s == whole {
+		w.nextDiagnosis = w.Console.Now().Add(settleTime)
+	}
+	if s == whole || (s == closing && result.Verdict == proof.Fixed) {
+		w.latest, w.isPartial = rep, len(view.Checks) < len(w.view.Checks)
 	} else {
 		result.Remaining = nil // a few checks do not show the cause
 	}
@@ -158,14 +204,13 @@ func (w *watch) cannotPass(result proof.Result) bool {
 	switch p := result.Remaining; {
 	case w.proof.IsStopgap && result.Restored != "": // it can do no more
 		return true
-	case result.Verdict == proof.Improved, result.Verdict == proof.CannotTell && result.IsFinal(),
-		w.proof.IsStopgap && result.IsStillSlow():
+	case hasStoppedShort(result), w.proof.IsStopgap && result.IsStillSlow():
 		found.verdict = result.Verdict
 	case p != nil && w.needsRepair(*p) && (len(p.Plans) > 0 || result.IsCauseGone):
 		found.problemID = p.ID
 	}
-	if now := w.Console.Now(); found != w.obstacle {
-		w.obstacle, w.obstacleSince = found, now
+	if found != w.obstacle {
+		w.obstacle, w.obstacleSince = found, w.Console.Now()
 	}
 	return found != obstacle{} && w.Console.Now().Sub(w.obstacleSince) >= settleTime
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -34,18 +33,6 @@ func TestAWebhookGetsTimeToComeBackAfterAnOutageOfTheAPIServer(t *testing.T) {
 		if got := w.needsRepair(p); got != c.needsRepair {
 			t.Errorf("%s after %s: got %t", c.component, c.sinceRepair, got)
 		}
-	}
-}
-
-func TestANewWarningAboutARateIsDiagnosedAgainWithAWholeWindow(t *testing.T) {
-	rate := report.Finding{Check: "preemptions", Status: checks.Warning}
-	rate.ReadFrom.Data = []collectors.SourceName{collectors.SourceName(collectors.Scrape)}
-	s := newCluster(t).session(t, false)
-	s.diagnosedCluster = s.Cluster()
-	s.latest = &report.Report{Findings: []report.Finding{rate}, Problems: []report.Problem{{ID: "new", Check: rate.Check, Status: checks.Warning}}}
-	s.succeed(t.Context(), success{before: new(report.Report)})
-	if len(s.latest.Problems) > 0 {
-		t.Errorf("the latest report still has %v", s.latest.Problems)
 	}
 }
 

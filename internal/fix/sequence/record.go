@@ -62,6 +62,8 @@ type Record struct {
 	// FailedIn has digests of the problem's state before and after the plan, if the plan has not helped.
 	FailedIn []string  `json:"failedIn,omitempty"`
 	FailedAt time.Time `json:"failedAt,omitzero"`
+	// Obstacle is the permanent error on which a step has failed. The plan then fails in any state of its problem.
+	Obstacle string `json:"obstacle,omitempty"`
 }
 
 // A Cluster is what a command's flags and environment select.

@@ -67,6 +67,20 @@ func (s Store) Find(id string) (*Record, error) {
 	return record, nil
 }
 
+// Named is Find for an ID that a person gives. That of a report's plan or problem stands for the latest run of it.
+func (s Store) Named(id string) (*Record, error) {
+	if record, err := s.Find(id); record != nil || err != nil || id == "" {
+		return record, err
+	}
+	all, _ := s.Records() // ktriage fix undo --list reports an unreadable one
+	for _, record := range all {
+		if record.HasStarted() && (record.Plan == id || record.Problem.ID == id) {
+			return record, nil
+		}
+	}
+	return nil, nil
+}
+
 func (r *Record) validate(id string) error {
 	if r.Version != version || r.ID != id || len(r.Steps) == 0 {
 		return fmt.Errorf("not the journal of a plan, in version %d", version)

@@ -105,24 +105,6 @@ func (x Proof) Tests(check checks.ID) bool {
 	return slices.ContainsFunc(x.findings(), func(f Finding) bool { return f.Check == check })
 }
 
-// Checks returns those of some checks that the tests read.
-func (x Proof) Checks(all []*checks.Check) []*checks.Check {
-	if x.NeedsWindow || x.ReadsLogs { // other checks decide whether a client is sampled, or a log is read
-		return all
-	}
-	isUnneeded := func(c *checks.Check) bool {
-		tested, isOfFunction := function.Of(c.Observes)
-		switch {
-		case x.Tests(c.ID):
-			return false
-		case isOfFunction:
-			return !slices.Contains(x.Functions, tested)
-		}
-		return len(x.Victims) == 0 || !pending.ReadsVictims(c.Needs)
-	}
-	return slices.DeleteFunc(slices.Clone(all), isUnneeded)
-}
-
 // IsLeftover reports whether a problem of the report after a passed proof is only an echo of the repair. It then rests on
 // the repair's own change, on errors that are still in a log, or on restarts that the repaired problem had caused.
 func (x Proof) IsLeftover(before, after *report.Report, p report.Problem, repaired time.Time) bool {

@@ -1,0 +1,191 @@
+package dialogue
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/report"
+	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/run"
+	"github.com/ktriage/ktriage/internal/ui/layout"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
+)
+
+const (
+	// glanceWindow is that of a look at a state. It only keeps the counts since a process's start from being judged.
+	glanceWindow = 250 * time.Millisecond
+	// glanceLimit keeps an API server that is slow from delaying the diagnosis that follows, which has a window.
+	glanceLimit = 10 * time.Second
+)
+
+// lookUp returns the problem with an ID. If a short look confirms its plan, there is no diagnosis.
+func (l *Loop) lookUp(ctx context.Context, id string) (p report.Problem, err error) {
+	var isConfirmed bool
+	stored, isStored := l.storedProblem(id)
+	switch {
+	case isStored:
+		l.useRoute(l.Stored.Route)
+		if !l.View.Source.WindowSet { // a diagnosis, if it comes to that, samples for as long as the report has
+			l.View.Source.Window = max(l.View.Source.Window, min(time.Duration(l.Stored.Report.WindowSeconds)*time.Second, run.MaxWindow))
+		}
+		p, isConfirmed, err = l.confirmStored(ctx, stored, id)
+	case !l.View.Source.WindowSet:
+		p, isConfirmed, err = l.glanceAtAll(ctx, id)
+	}
+	if isConfirmed || err != nil {
+		return p, err
+	}
+	if err := l.diagnose(ctx, l.View); err != nil {
+		return p, err
+	}
+	p, found := findNamed(l.latest, id)
+	hasChoice := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
+	if !hasChoice && !isStored && !l.View.Route().IsZero() {
+		if narrow, hasPlan := l.findWithoutRoutes(ctx, id); hasPlan {
+			return narrow, nil
+		}
+	}
+	if !found {
+		err = fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
+		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
+	}
+	return p, nil
+}
+
+// storedProblem returns the problem of the stored report that has an ID, if this run has the routes of its printed command.
+// An operator who adds a route wants a diagnosis that sees more.
+func (l *Loop) storedProblem(id string) (report.Problem, bool) {
+	if l.Stored.Report == nil {
+		return report.Problem{}, false
+	}
+	p, found := findNamed(l.Stored.Report, id)
+	printed := l.Stored.Route
+	for _, step := range p.Steps() {
+		for _, fix := range step.Fixes {
+			printed = printed.Join(fix.Route)
+		}
+	}
+	own := l.View.Route()
+	hasPrintedRoutes := l.Stored.Route.Beyond(own).IsZero() && own.Beyond(printed).IsZero()
+	return p, found && isNamed(p, id) && len(p.Plans) > 0 && hasPrintedRoutes
+}
+
+// useRoute narrows the view to the route of a report. The other routes of the command are then only for the plan.
+func (l *Loop) useRoute(route command.Route) {
+	l.allowed = l.View.Route()
+	l.View = l.View.WithRoute(route)
+}
+
+// confirmStored repeats only the checks of a stored problem. Its plans hold if those checks lead to them again, so a plan is
+// not applied after somebody has changed its object or begun a drain. A short window cannot repeat the diagnosis of a rate,
+// so such plans hold for as long as their proof fails.
+func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (_ report.Problem, isConfirmed bool, _ error) {
+	before := l.Stored.Report
+	x := proof.Of(before, p)
+	view := watchingView(l.verificationView(p), x)
+	if view.Checks = x.ChecksBefore(view.Checks, p); !x.NeedsWindow {
+		view = glanceView(view)
+	}
+	rep, err := l.see(ctx, view)
+	if err != nil {
+		return p, false, err
+	}
+	now, _ := findNamed(rep, id)
+	switch {
+	case !isSameCluster(before, rep):
+		return p, false, nil
+	case hasPlansOf(now, p, id):
+		p.Chosen, p.Plans = now.Chosen, now.Plans
+		before.Problems[slices.IndexFunc(before.Problems, func(stored report.Problem) bool { return stored.ID == p.ID })] = p
+	case !x.NeedsWindow || !x.StillFails(rep):
+		return p, false, nil
+	}
+	before.StartedAt = rep.StartedAt // a proof takes what has worked since then for a success
+	l.latest = before
+	return p, true, nil
+}
+
+func isSameCluster(a, b *report.Report) bool {
+	first, _ := clusterid.Parse(a.Cluster.ID)
+	second, _ := clusterid.Parse(b.Cluster.ID)
+	return a.Cluster.ID == b.Cluster.ID || first.Is(second)
+}
+
+// hasPlansOf reports whether a problem has the plan with an ID. For the ID of an earlier problem, it needs just the plans of that.
+func hasPlansOf(now, earlier report.Problem, id string) bool {
+	if id != earlier.ID {
+		return isNamed(now, id)
+	}
+	isSame := func(a, b report.Plan) bool { return a.HasStepsOf(b.ID) }
+	return len(now.Plans) > 0 && slices.EqualFunc(now.Plans, earlier.Plans, isSame)
+}
+
+func glanceView(view run.DoctorOptions) run.DoctorOptions {
+	view.Source.Window, view.Source.WindowSet = glanceWindow, true
+	view.Source.WindowGrowsFor = func(checks.ID) bool { return false }
+	view.Source.Timeout = min(view.Source.Timeout, glanceLimit)
+	return view
+}
+
+// glanceAtAll diagnoses without waiting for a window. That is enough if it finds the plan, and its problem is a state.
+func (l *Loop) glanceAtAll(ctx context.Context, id string) (_ report.Problem, isConfirmed bool, _ error) {
+	view := glanceView(l.View)
+	view.Source.Window = stateWindow
+	if err := l.diagnose(ctx, view); err != nil {
+		return report.Problem{}, false, err
+	}
+	p, found := findNamed(l.latest, id)
+	if !found || !isNamed(p, id) || len(p.Plans) == 0 {
+		return p, false, nil
+	}
+	x := proof.Of(l.latest, p)
+	wasCutShort := view.Source.Timeout > 0 && l.latest.DurationSeconds >= view.Source.Timeout.Seconds()
+	mayLackTests := wasCutShort && !x.IsOutage // the test of an outage is the canary
+	return p, !x.NeedsWindow && !mayLackTests, nil
+}
+
+// findWithoutRoutes is for a report from another machine. Its command has the routes that its plan needs, and a diagnosis
+// with those may see more than the report did.
+func (l *Loop) findWithoutRoutes(ctx context.Context, id string) (report.Problem, bool) {
+	rep, err := l.see(ctx, l.View.WithRoute(command.Route{}))
+	if err != nil { // the wider diagnosis stands
+		return report.Problem{}, false
+	}
+	p, found := findNamed(rep, id)
+	if !found || !isNamed(p, id) {
+		return report.Problem{}, false
+	}
+	if other, found := l.nextProblem(tour{}); found {
+		l.draw(func(s *layout.Screen) {
+			s.Row("Note", "With more access than the report had, the diagnosis has another plan or cause: "+other.Root().Headline()+".")
+			s.Command("", l.doctorCommand())
+		})
+	}
+	l.useRoute(command.Route{})
+	l.latest = rep
+	return p, true
+}
+
+// findNamed returns the problem that an ID begins with, or else one whose plan has the very same steps.
+// A problem can get another ID while it develops, for example when a pod that was starting begins to crash.
+func findNamed(rep *report.Report, id string) (report.Problem, bool) {
+	own, found := findProblem(rep, report.ParsePlanID(id).Problem)
+	if found {
+		return own, true
+	}
+	i := slices.IndexFunc(rep.Problems, func(p report.Problem) bool { return isNamed(p, id) })
+	if i < 0 {
+		return report.Problem{}, false
+	}
+	return rep.Problems[i], true
+}
+
+// isNamed reports whether an ID is that of a problem, or names the steps of one of its plans.
+func isNamed(p report.Problem, id string) bool {
+	return p.ID == id || slices.ContainsFunc(p.Plans, func(plan report.Plan) bool { return plan.HasStepsOf(id) })
+}
