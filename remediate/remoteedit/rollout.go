@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/kube"
+	"github.com/ktriage/ktriage/internal/live/hangup"
 	"github.com/ktriage/ktriage/internal/live/sshnode"
 	"github.com/ktriage/ktriage/internal/ui/console"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -41,7 +42,7 @@ type rollout struct {
 // [Command.MayBatch] are the exceptions.
 // After an unverified edit, the policy protects the replicas that work. It does not apply between two that are broken.
 func Run(ctx context.Context, c console.Console, hosts []string, command Command, readOnly bool, policy Policy) error {
-	ctx, stop := console.UntilHangUp(ctx) // a test pod catches the signal, which must not let the rollout go on without a terminal
+	ctx, stop := hangup.Context(ctx) // a test pod catches the signal, which must not let the rollout go on without a terminal
 	defer stop()
 	client := sshnode.Client{Binary: sshnode.Self(), Command: command.Name, Logins: sshnode.NewGate()}
 	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run"), Edit: command.Edit, EditFor: command.EditFor}

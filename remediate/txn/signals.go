@@ -8,13 +8,13 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/live/hangup"
 )
 
 // guard turns all that would end the process, and a failed write to the operator, into the end of the context.
 func (r *Runner) guard(ctx context.Context) (_ context.Context, release func()) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-	ctx, stopHangUp := console.UntilHangUp(ctx)
+	ctx, stopHangUp := hangup.Context(ctx)
 	ctx, cancel := context.WithCancelCause(ctx)
 	// SIGPIPE is only caught: a closed socket raises it too.
 	pipe := make(chan os.Signal, 1)
