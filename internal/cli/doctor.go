@@ -154,7 +154,7 @@ outage, exits with 3 whatever --fail-on says.`,
 			}
 			defer a.noteUnreadInput(cmd, f.From)
 			outcome, err := a.Doctor(cmd.Context(), d)
-			if err == nil && len(f.From) == 0 && d.UpgradeTo == 0 {
+			if err == nil && len(f.From) == 0 && d.UpgradeTo == 0 && len(d.Named) == 0 {
 				a.storePlans(d, outcome.Report)
 			}
 			// A program that asked for a document gets one even for unreadable input.

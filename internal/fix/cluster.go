@@ -92,7 +92,7 @@ func (x *Fixer) selectNode(ctx context.Context, isFarEnd bool) error {
 		hint = "run the command on a node of that cluster"
 	}
 	switch {
-	case x.Wanted.IsZero(), found.Is(x.Wanted):
+	case x.Wanted.IsZero(), found.Is(x.Wanted), node.RunsOnlyEtcd && found.IsZero() && x.namesEdit:
 		return nil
 	case node.RunsOnlyEtcd && found.IsZero():
 		return x.confirmEtcdHost(ctx, node.Name)

@@ -43,5 +43,8 @@ func TestAnEtcdHostWithoutDataNeedsTheOperatorsWord(t *testing.T) {
 		if (err == nil) != tt.isAccepted || !strings.Contains(notes.String(), "its data does not show that it belongs to cluster") {
 			t.Errorf("%s: got %v after %q; want it accepted: %t", name, err, &notes, tt.isAccepted)
 		}
+		if x.namesEdit = true; x.selectNode(t.Context(), false) != nil {
+			t.Errorf("%s: the undo of an edit is refused", name)
+		}
 	}
 }

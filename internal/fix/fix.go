@@ -61,6 +61,8 @@ type Fixer struct {
 
 	// isInUnattendedPlan is set for a step of a plan that --yes has confirmed.
 	isInUnattendedPlan bool
+	// namesEdit is set for an undo that lists the edits or has the ID of one, which only the right node has.
+	namesEdit bool
 
 	hosts   []string  // of --ssh
 	api     *gate.API // see cluster.go

@@ -16,6 +16,7 @@ import (
 
 func (x *Fixer) undo(ctx context.Context, u *edit.Undo) error {
 	x.AllowSingleMember = x.AllowSingleMember || u.SingleMember
+	x.namesEdit = u.ID != "" || u.List
 	remote := remoteedit.Command{Name: "fix undo", Args: u.Args()[2:]}
 	return x.onNodes(ctx, remote, u, func(ctx context.Context) error {
 		all := inScope(x.journaled(), u.Scope)

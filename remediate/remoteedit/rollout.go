@@ -45,7 +45,7 @@ func Run(ctx context.Context, c console.Console, hosts []string, command Command
 	ctx, stop := hangup.Context(ctx) // a test pod catches the signal, which must not let the rollout go on without a terminal
 	defer stop()
 	client := sshnode.Client{Binary: sshnode.Self(), Command: command.Name, Logins: sshnode.NewGate()}
-	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run"), Edit: command.Edit, EditFor: command.EditFor}
+	dryRun := Command{Args: append(slices.Clone(command.Args), "--dry-run"), Edit: command.Edit}
 	r := &rollout{
 		Command: command, console: c, hosts: hosts, readOnly: readOnly,
 		sessions: command.sessions(ctx, client, hosts), dryRuns: dryRun.sessions(ctx, client, hosts),
@@ -157,6 +157,9 @@ func (r *rollout) names(indexes []int) (hosts []string) {
 }
 
 func (r *rollout) areDown(ctx context.Context, hosts []int) bool {
+	if r.EditFor != nil { // preparing such an edit may be a change
+		return false
+	}
 	isDown := make([]bool, len(hosts))
 	var asking sync.WaitGroup
 	for i, host := range hosts {

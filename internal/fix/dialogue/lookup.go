@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -83,7 +84,7 @@ func (l *Loop) useRoute(route command.Route) {
 
 // confirmStored repeats only the checks of a stored problem. Its plans hold if those checks lead to them again, so a plan is
 // not applied after somebody has changed its object or begun a drain. A short window cannot repeat the diagnosis of a rate,
-// so such plans hold for as long as their proof fails.
+// so some of its plans hold for as long as their proof fails.
 func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (_ report.Problem, isConfirmed bool, _ error) {
 	before := l.Stored.Report
 	x := proof.Of(before, p)
@@ -102,12 +103,37 @@ func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (
 	case hasPlansOf(now, p, id):
 		p.Chosen, p.Plans = now.Chosen, now.Plans
 		before.Problems[slices.IndexFunc(before.Problems, func(stored report.Problem) bool { return stored.ID == p.ID })] = p
-	case !x.NeedsWindow || !x.StillFails(rep):
+	case !x.NeedsWindow || !holdsUnrepeated(p, now) || !x.StillFails(rep):
 		return p, false, nil
 	}
+	l.latest, l.allChecked = before, before.StartedAt
 	before.StartedAt = rep.StartedAt // a proof takes what has worked since then for a success
-	l.latest = before
 	return p, true, nil
+}
+
+// holdsUnrepeated reports whether the stored plans of a rate may be applied although a look has not led to them.
+// A recipe has its own guards. A setting may have been changed by a colleague, whose value the plan would overwrite.
+func holdsUnrepeated(stored, now report.Problem) bool {
+	for _, repair := range stored.Repairs() {
+		for _, step := range repair.Planned() {
+			for _, fix := range step.Fixes {
+				switch action := fix.Action.(type) {
+				case *edit.Recipe:
+					continue
+				case *edit.Object, *edit.TakeBack:
+					return false
+				case *edit.File:
+					if action.Kind != edit.Unit {
+						return false
+					}
+				}
+				if len(now.Plans) > 0 {
+					return false
+				}
+			}
+		}
+	}
+	return true
 }
 
 func isSameCluster(a, b *report.Report) bool {

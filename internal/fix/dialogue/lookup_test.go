@@ -109,6 +109,10 @@ func TestTheIDOfAProblemStandsForItsOnlyPlan(t *testing.T) {
 	c = newCluster(t, deletion("aa"))
 	s = c.session(t, false)
 	s.expect(proof.Fixed, false)(s.Problem(t.Context(), "aa"))
+
+	lossy.steps[0].Undo = ""
+	s, _ = newCluster(t, lossy).afterDoctor(t)
+	s.expect("", true, "--yes needs the command of one plan")(s.Problem(t.Context(), "aa"))
 }
 
 func TestAStoredPlanIsConfirmedWithTheAccessOfItsReport(t *testing.T) {
@@ -134,6 +138,32 @@ func TestTheStoredPlanOfARateHoldsWhileItsProofFails(t *testing.T) {
 
 	s.output.Reset()
 	s.expect("", true, "no problem has the ID aa")(s.Problem(t.Context(), id))
+}
+
+func TestTheStoredPlanOfARateOverwritesNoSetting(t *testing.T) {
+	for _, now := range [][]report.Remedy{nil, {step("manifest kube-controller-manager --set-flag kube-api-qps=200")}} {
+		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("manifest kube-controller-manager --set-flag kube-api-qps=40")}, isRate: true})
+		s, id := c.afterDoctor(t)
+		c.faults[0].steps = now // a colleague has set 100
+		s.expect("", true, "nothing was changed")(s.Problem(t.Context(), id))
+		c.wantApplied(t)
+	}
+}
+
+func TestTheIDOfAStoredProblemIsNotThatOfAnotherCluster(t *testing.T) {
+	c := newCluster(t, deletion("aa"))
+	s, _ := c.afterDoctor(t)
+	s.Stored.Report.Cluster.ID = "aaaaaaaaaaaa"
+	s.expect("", true, "the command is for cluster aaaaaa")(s.Problem(t.Context(), "aa"))
+	c.wantApplied(t)
+}
+
+func TestAnOldReportDoesNotDecideTheExitCode(t *testing.T) {
+	c := newCluster(t, deletion("aa"))
+	s, id := c.afterDoctor(t)
+	c.now, s.Wait = c.now.Add(passesFor), time.Minute
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), id))
+	c.wantLooks(t, "250ms aa", "1s aa", "1s sound aa")
 }
 
 func TestTheRatesThatAreLeftAreThoseOfTheDiagnosis(t *testing.T) {

@@ -79,7 +79,9 @@ type Loop struct {
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
 	// isPartial says that the latest report has only the checks of [proof.Proof.ChecksAfter].
-	isPartial        bool
+	isPartial bool
+	// allChecked is when the latest report with all checks began.
+	allChecked       time.Time
 	success          *success  // the last one
 	changeBegan      time.Time // the latest step that changes a setting
 	hasPrinted       bool
@@ -118,7 +120,7 @@ func (l *Loop) print(content func(*layout.Screen)) {
 func (l *Loop) diagnose(ctx context.Context, view run.DoctorOptions) error {
 	rep, err := l.see(ctx, view)
 	if err == nil {
-		l.latest, l.isPartial = rep, false
+		l.latest, l.isPartial, l.allChecked = rep, false, rep.StartedAt
 	}
 	return err
 }

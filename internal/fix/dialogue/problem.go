@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -31,8 +32,11 @@ func (l *Loop) Problem(ctx context.Context, id string) (proof.Verdict, error) {
 		return "", usererr.Hint(usererr.Usagef("--problem %q is not an ID", id), "ktriage doctor prints the command for a problem")
 	}
 	if l.Yes && l.hasStored(id) {
-		if stored, _ := findProblem(l.Stored.Report, id); hasOnlyPlan(stored) {
+		if stored, _ := findProblem(l.Stored.Report, id); hasOneReversiblePlan(stored) {
 			id = stored.Plans[0].ID
+			if l.Wanted.IsZero() { // another cluster at the same address can have a problem with the same ID
+				l.Wanted, _ = clusterid.Parse(l.Stored.Report.Cluster.ID)
+			}
 		}
 	}
 	p, err := l.lookUp(ctx, id)
@@ -76,7 +80,12 @@ func (l *Loop) hasStored(id string) bool {
 	return l.Stored.Report != nil && slices.ContainsFunc(l.Stored.Report.Problems, func(p report.Problem) bool { return p.ID == id })
 }
 
-func hasOnlyPlan(p report.Problem) bool { return len(p.Plans) == 1 && hasPlan(p.Repairs()[0]) }
+// hasOneReversiblePlan reports whether the ID of a stored problem may stand for its plan. The operator may have read an
+// earlier report than the stored one, so any other plan needs its own ID.
+func hasOneReversiblePlan(p report.Problem) bool {
+	isFinal := func(step report.Remedy) bool { return step.Undo == "" || step.Risk == checks.Dangerous }
+	return len(p.Plans) == 1 && hasPlan(p.Repairs()[0]) && !slices.ContainsFunc(p.Repairs()[0].Planned(), isFinal)
+}
 
 // isSafeUnseen reports whether --yes may confirm a problem's plan although no report on this machine has shown it.
 // That must be the only repair, reversible, and confined to what is broken.

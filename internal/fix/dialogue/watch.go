@@ -20,6 +20,8 @@ const (
 	rateWindow  = 5 * time.Second
 	// diagnoseAfter is when a failing proof gets a whole diagnosis, which looks for what makes it fail. Others follow after each settleTime.
 	diagnoseAfter = 10 * time.Second
+	// passesFor is how long a check that has passed is not repeated for the exit code.
+	passesFor = 2 * time.Minute
 	// sayEvery is how often the wait is mentioned without a terminal.
 	sayEvery = 10 * time.Second
 	// settleTime is how long an obstacle must stay before ktriage gives up. It outlasts the 15 seconds of a leader's Lease.
@@ -74,10 +76,11 @@ const (
 
 func (l *Loop) newWatch(x proof.Proof, view run.DoctorOptions) *watch {
 	now := l.Console.Now()
-	return &watch{
-		Loop: l, proof: x, view: watchingView(view, x), repaired: now, nextDiagnosis: now.Add(diagnoseAfter),
-		closingChecks: x.ChecksAfter(view.Checks, l.latest),
+	w := &watch{Loop: l, proof: x, view: watchingView(view, x), repaired: now, nextDiagnosis: now.Add(diagnoseAfter), closingChecks: view.Checks}
+	if now.Sub(l.allChecked) < passesFor {
+		w.closingChecks = x.ChecksAfter(view.Checks, l.latest)
 	}
+	return w
 }
 
 // prove watches the proof until it has passed, cannot pass, or the time is up. It looks at least once.
@@ -179,7 +182,9 @@ func (w *watch) look(ctx context.Context, s scope) proof.Result {
 		w.nextDiagnosis = w.Console.Now().Add(settleTime)
 	}
 	if s == whole || (s == closing && result.Verdict == proof.Fixed) {
-		w.latest, w.isPartial = rep, len(view.Checks) < len(w.view.Checks)
+		if w.latest, w.isPartial = rep, len(view.Checks) < len(w.view.Checks); !w.isPartial {
+			w.allChecked = rep.StartedAt
+		}
 	} else {
 		result.Remaining = nil // a few checks do not show the cause
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// Lifetime is how long the plans of a report are used. The checks that have passed in it are not repeated meanwhile.
+// Lifetime is how long the plans of a report are used.
 const Lifetime = 15 * time.Minute
 
 // A Diagnosis is a live report, with the route by which it has seen the cluster.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
@@ -19,8 +20,8 @@ func (x Proof) ChecksBefore(all []*checks.Check, p report.Problem) []*checks.Che
 	return x.checksWith(all, checksOf(p))
 }
 
-// ChecksAfter adds those that say what is left after the repair: the checks of all functions, and of all trouble in the
-// report before it. That is every check if this report has left some out, or has not seen the API.
+// ChecksAfter adds those that say what is left after the repair: the checks of all functions, of all trouble in the
+// report before it, and of what did not answer then. That is every check if this report has left some out, or has not seen the API.
 func (x Proof) ChecksAfter(all []*checks.Check, before *report.Report) []*checks.Check {
 	isAPIDown := func(f function.Status) bool {
 		return (f.Name == function.Read && f.State != function.Works) || (f.Name == function.Write && f.State == function.Fails)
@@ -35,6 +36,11 @@ func (x Proof) ChecksAfter(all []*checks.Check, before *report.Report) []*checks
 	for _, work := range before.Young {
 		more = append(more, work.Check)
 	}
+	for _, f := range before.Findings {
+		if f.Status == checks.Unknown && f.Gap != nil && slices.Contains(passingGaps, f.Gap.Reason) {
+			more = append(more, f.Check)
+		}
+	}
 	for _, c := range all {
 		if _, isOfFunction := function.Of(c.Observes); isOfFunction {
 			more = append(more, c.ID)
@@ -42,6 +48,9 @@ func (x Proof) ChecksAfter(all []*checks.Check, before *report.Report) []*checks
 	}
 	return x.checksWith(all, more)
 }
+
+// passingGaps are those that a repair may end.
+var passingGaps = []collectors.Reason{collectors.Unreachable, collectors.NoPath, collectors.Timeout, collectors.ServerError, collectors.Unauthorized}
 
 func checksOf(p report.Problem) []checks.ID {
 	ids := []checks.ID{p.Check}
