@@ -4,13 +4,15 @@
 //
 // # Verification
 //
-// All of this must hold for 10 seconds before the timeout:
+// All of this must hold for 10 seconds before the timeout, or for less in a plan (see pace.go):
 //
 //   - The fields that were set keep their values, and removed ones do not come back.
 //   - A workload completes its rollout, or has ready new pods and no fewer available replicas than before.
 //   - What worked before still works: /readyz, the APIServices, an edited Service's endpoints and a dry-run update of the
 //     object. In kube-system and the object's namespace, so do the other Deployments and the dry-run creation of a Pod, a
 //     ConfigMap and a Lease.
+//
+// The wait for new pods ends early if the kubelet refuses all that are not ready for a permanent reason ([txn.Blocked]).
 //
 // An edit is verified only if every changed field was seen to work. A pod template needs a complete rollout, replicas must
 // be available, an APIService must report its backend available, and a claimRef must bind. Even a complete rollout is not

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -47,6 +48,8 @@ type Edit struct {
 	withdrawn string   // the revision of a StatefulSet that was taken back
 	network   *network // nil unless the edit concerns Services or DNS
 	inventory *inventory
+
+	signsTaken time.Time // by the latest preview
 
 	keptFields error // why Helm has not got its fields back after the latest write
 
@@ -260,8 +263,10 @@ func (e *Edit) Preview(ctx context.Context, d txn.Direction) (p txn.Preview, err
 	if e.Risk != "" {
 		p.Notes = append(p.Notes, "WARNING: "+e.Risk)
 	}
-	if d == txn.Forward && !e.IsDryRun {
+	areSignsFresh := e.Pace != Alone && time.Since(e.signsTaken) < settle/10 // a plan confirms its step at once
+	if d == txn.Forward && !e.IsDryRun && !areSignsFresh {
 		e.Worked = e.observe(ctx, e.Objects[0], true).working(e.Worked)
+		e.signsTaken = time.Now()
 	}
 	return p, e.update()
 }

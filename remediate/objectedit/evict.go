@@ -264,7 +264,7 @@ func (e *Eviction) awaitReplacement(ctx context.Context, pod *corev1.Pod, earlie
 		}
 		return false, nil
 	}
-	if wait.PollUntilContextCancel(ctx, min(settle, 2*time.Second), true, isReplaced) != nil {
+	if wait.PollUntilContextCancel(ctx, min(settle/10, time.Second), true, isReplaced) != nil {
 		return state
 	}
 	return nil

@@ -66,3 +66,52 @@ func TestOnlyAnEditThatCanDoHarmTakesTheSigns(t *testing.T) {
 		}
 	}
 }
+
+func TestAWorkloadIsWatchedBrieflyIfNoWorkingReplicaCanCrash(t *testing.T) {
+	const (
+		old       = "{containers: [{image: a, resources: {limits: {memory: 1Mi}}}]}"
+		tolerates = "{tolerations: [{key: gpu}], containers: [{image: a, resources: {limits: {memory: 1Mi}}}]}"
+		newImage  = "{containers: [{image: b, resources: {limits: {memory: 1Mi}}}]}"
+		newLimit  = "{containers: [{image: a, resources: {limits: {memory: 2Mi}}}]}"
+	)
+	deployment := func(pod string) document {
+		return parse(t, "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 2, template: {spec: "+pod+"}}}")
+	}
+	for name, c := range map[string]struct {
+		pod       string
+		available int
+		pace      Pace
+		isBrief   bool
+	}{
+		"a toleration":                  {tolerates, 1, BeforeProof, true},
+		"a toleration without a plan":   {tolerates, 1, Alone, false},
+		"an image for working replicas": {newImage, 1, BeforeProof, false},
+		"an image for one that is down": {newImage, 0, BeforeProof, true},
+		"a limit for one that is down":  {newLimit, 0, BeforeProof, false},
+	} {
+		x := &object{Before: deployment(old), After: deployment(c.pod)}
+		e := Edit{Pace: c.pace, record: record{Objects: []*object{x}}, rollout: &rollout{old: workloadOf(x.Before)}}
+		e.rollout.old.Status.AvailableReplicas = c.available
+		if got := e.holdTime() < settle; got != c.isBrief {
+			t.Errorf("%s: the hold is %s", name, e.holdTime())
+		}
+		if v := (verification{Edit: &e, direction: txn.Forward, hasWavered: true}); v.hold() != settle {
+			t.Errorf("%s: after trouble, the hold is %s", name, v.hold())
+		}
+	}
+}
+
+func TestADryRunThatFailedBeforeIsNotRepeated(t *testing.T) {
+	s, attempts := newServer(t), 0
+	s.deny = func(r *http.Request) int {
+		if r.Method != http.MethodPost || r.URL.Path != path.Dir(shopPods) {
+			return 0
+		}
+		attempts++
+		return http.StatusInternalServerError
+	}
+	s.want(s.fix("cm/settings", "set data.mode=new"), "")
+	if attempts != 1 {
+		t.Errorf("the pod was tried %d times, want once", attempts)
+	}
+}

@@ -77,8 +77,7 @@ func (e *Edit) doubtAboutPods(p progress) string {
 	nodes := map[string]bool{}
 	for _, pod := range p.pods {
 		nodes[pod.Spec.NodeName] = true
-		hasRestarted := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 })
-		if hasRestarted && !e.rollout.pods[pod.UID] {
+		if hasRestartedContainer(pod) && !e.rollout.pods[pod.UID] {
 			return "the new pod " + pod.Name + " has already restarted"
 		}
 	}
@@ -96,6 +95,10 @@ func (e *Edit) doubtAboutPods(p progress) string {
 		}
 	}
 	return ""
+}
+
+func hasRestartedContainer(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 })
 }
 
 // lateFields lists the changed fields of a pod template whose effect a new, ready pod does not show. They act after a delay,

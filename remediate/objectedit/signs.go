@@ -83,6 +83,12 @@ func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
 		out[name] = err
 	}
 	probe := func(name string, f func() error) { wg.Go(func() { set(name, f()) }) }
+	// A dry run that has failed before the edit decides nothing, and may wait for a webhook that hangs.
+	dryRunProbe := func(name string, f func() error) {
+		if name += " (dry run)"; e.Worked == nil || slices.Contains(e.Worked, name) {
+			probe(name, f)
+		}
+	}
 
 	probe("the API server's /readyz", func() error { return a.read(ctx, "/readyz", nil) })
 	probe("listing APIServices", func() error {
@@ -110,13 +116,13 @@ func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
 			_, err := a.send(ctx, http.MethodPost, path+"?dryRun=All", object)
 			return err
 		}
-		probe("creating a ConfigMap in "+namespace+" (dry run)", func() error {
+		dryRunProbe("creating a ConfigMap in "+namespace, func() error {
 			return create("/api/v1"+in+"/configmaps", corev1.ConfigMap{ObjectMeta: sample})
 		})
-		probe("creating a Lease in "+namespace+" (dry run)", func() error {
+		dryRunProbe("creating a Lease in "+namespace, func() error {
 			return create("/apis/coordination.k8s.io/v1"+in+"/leases", document{"metadata": sample})
 		})
-		probe("creating a Pod in "+namespace+" (dry run)", func() error { return a.tryCreatingPod(ctx, namespace) })
+		dryRunProbe("creating a Pod in "+namespace, func() error { return a.tryCreatingPod(ctx, namespace) })
 		probe("listing Deployments in "+namespace, func() error {
 			var list appsv1.DeploymentList
 			err := a.read(ctx, "/apis/apps/v1"+in+"/deployments", &list)
@@ -132,7 +138,7 @@ func (e *Edit) observe(ctx context.Context, o *object, baseline bool) signs {
 		})
 	}
 	if o.Before != nil && o.After != nil {
-		probe("updating the object (dry run)", func() error {
+		dryRunProbe("updating the object", func() error {
 			now, err := a.get(ctx, o.Path)
 			if now != nil {
 				_, err = a.write(ctx, o.Path, dryRun, now, bare(now))

@@ -5,17 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
-// settle is how long all must stay well. It lets every API server load a changed admission configuration, and a
-// container without a readiness probe crash. Tests shorten it.
+// settle is how long all must stay well, unless [Edit.holdTime] knows better. It catches a late crash, and an owner that
+// puts the old content back, while the edit can still be rolled back. The other times derive from it. Tests shorten it.
 var settle = 10 * time.Second
 
 // failedTrials is how many trials in a row must fail before the timeout to end an edit. One can fail on a busy node.
@@ -23,102 +24,176 @@ const failedTrials = 2
 
 var errReverted = errors.New("the change did not hold: something has changed the object again")
 
+// A verification follows a write from one sample to the next.
+type verification struct {
+	*Edit
+	direction txn.Direction
+	start     time.Time
+
+	last        progress
+	seen        signs
+	worse       error // of the signs
+	lastProblem error
+	mostReady   int
+	// hasWavered says that there was other trouble than the wait for new pods, or that a complete rollout did not last.
+	hasWavered bool
+	// isTrialFinal says that the last trial of Services and DNS began after all had settled, and found no failure.
+	isTrialFinal bool
+
+	troubled  time.Time // the last sample with any trouble
+	calm      time.Time // the last one without worse signs
+	advanced  time.Time // the last one with a new ready pod
+	unblocked time.Time // the last one without an obstacle
+	observed  time.Time // when the signs were last taken
+	tried     time.Time // when the last trial ended
+}
+
 // Verify implements [txn.Target].
 func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 	if e.Objects[0].Released {
 		return e.verifyReleased(ctx)
 	}
-	var (
-		start                = time.Now()
-		well, calm, advanced = start, start, start // the last time with any trouble, without worse signs, with a new ready pod
-		last                 = progress{err: errors.New("the API server has not answered")}
-		worse, lastProblem   error
-		seen                 signs
-		most                 int
-		unblocked            = start // the last time without an obstacle
-		tried                = start // when the last trial of Services and DNS ended
-		isTrialFinal         bool    // it began after all had settled, and found no failure
-	)
-	n := e.network
-	if n != nil {
+	if n := e.network; n != nil {
 		n.last, n.failure, n.failures = trial{}, nil, 0
 	}
-	var verdict error
-	sample := func(ctx context.Context) (isDecided bool, _ error) {
-		p := e.check(ctx, d)
-		_, _ = e.watchData(ctx) // Hold looks again, and reports the error
-		current := e.observe(ctx, e.Objects[0], false)
-		if ctx.Err() != nil {
-			return false, nil // these requests were cut short
-		}
-		now := time.Now()
-		if last, seen, worse = p, current, current.worse(e.expected); p.ready > most {
-			most, advanced = p.ready, now
-		}
-		if p.err != nil || worse != nil {
-			well, lastProblem = now, cmp.Or(p.err, worse)
-		}
-		if worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
-			calm = now
-		}
-		if p.obstacle == nil {
-			unblocked = now
-		}
-		hold := settle
-		if lastProblem == nil && d == txn.Forward {
-			hold = e.holdTime()
-		}
-		isSettled := (p.waiting == "" && now.Sub(well) >= hold) || min(now.Sub(well), now.Sub(advanced)) >= 3*settle
-		isLoaded := now.Sub(start) >= e.reloadDelay() || (d == txn.Back && !e.finished)
-		isFinal := isSettled && isLoaded
-		isTrialFinal = isTrialFinal && isFinal
-		// Earlier trials stop a harmful rollout before it has reached every node.
-		isInEffect := worse == nil && (p.err == nil || p.ready > 0)
-		isTrialDue := n != nil && isInEffect && (isFinal || n.failure != nil || now.Sub(tried) >= 3*settle)
-		switch {
-		case errors.Is(p.err, errReverted):
-			verdict = p.err
-			return true, nil
-		case p.obstacle != nil && now.Sub(unblocked) >= p.obstacle.patience:
-			verdict = &txn.Blocked{Obstacle: p.obstacle.clause}
-			return true, nil
-		case now.Sub(calm) >= 2*settle && d == txn.Forward:
-			verdict = worse
-			return true, nil
-		case isFinal && (n == nil || isTrialFinal):
-			verdict = e.accept(d, last, seen)
-			return true, nil
-		case isTrialDue:
-			if e.exercise(ctx, p); n.failures >= failedTrials && d == txn.Forward {
-				verdict = n.failure
-				return true, nil
+	now := time.Now()
+	v := &verification{
+		Edit: e, direction: d, last: progress{err: errors.New("the API server has not answered")},
+		start: now, troubled: now, calm: now, advanced: now, unblocked: now, tried: now,
+	}
+	for {
+		if v.sample(ctx) {
+			if isDecided, verdict := v.decide(ctx); isDecided {
+				return verdict
 			}
-			tried, calm, isTrialFinal = time.Now(), time.Now(), isFinal && n.failure == nil
 		}
-		return false, nil
+		select {
+		case <-ctx.Done():
+			return v.verdictAtTimeout()
+		case <-time.After(v.pause()):
+		}
 	}
-	const immediate, sliding = true, true
-	err := wait.Backoff{Duration: min(max(e.holdTime(), settle/10), settle/5)}.DelayFunc().Until(ctx, immediate, sliding, sample)
-	if !wait.Interrupted(err) {
-		return verdict
+}
+
+// sample reports false if its requests were cut short.
+func (v *verification) sample(ctx context.Context) bool {
+	p := v.check(ctx, v.direction)
+	_, _ = v.watchData(ctx) // Hold looks again, and reports the error
+	seen, areSignsDue := v.seen, v.areSignsDue(p)
+	if areSignsDue {
+		seen = v.observe(ctx, v.Objects[0], false)
 	}
+	if ctx.Err() != nil {
+		return false
+	}
+	now := time.Now()
+	if areSignsDue {
+		v.seen, v.worse, v.observed = seen, seen.worse(v.expected), now
+	}
+	hasRelapsed := v.last.complete && !p.complete
+	hasOtherError := p.err != nil && v.rollout == nil
+	v.hasWavered = v.hasWavered || v.worse != nil || hasRelapsed || hasOtherError
+	if v.last = p; p.ready > v.mostReady {
+		v.mostReady, v.advanced = p.ready, now
+	}
+	if p.err != nil || v.worse != nil {
+		v.troubled, v.lastProblem = now, cmp.Or(p.err, v.worse)
+	}
+	if v.worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
+		v.calm = now
+	}
+	if p.obstacle == nil {
+		v.unblocked = now
+	}
+	return true
+}
+
+// areSignsDue saves a dozen requests in a sample that only waits for a rollout. Every other sample can decide.
+func (v *verification) areSignsDue(p progress) bool {
+	switch {
+	case p.err == nil || p.waiting == "":
+		return true
+	case p.ready == 0 && v.mostReady == 0:
+		return false
+	}
+	return time.Since(v.observed) >= settle/5
+}
+
+// hold returns how long all must stay well.
+func (v *verification) hold() time.Duration {
+	hasRestarted := func(p *corev1.Pod) bool { return !v.rollout.pods[p.UID] && hasRestartedContainer(p) }
+	if v.direction == txn.Back || v.hasWavered || slices.ContainsFunc(v.last.pods, hasRestarted) {
+		return settle
+	}
+	return v.holdTime()
+}
+
+// pause returns the time until the next sample. It is short while the first pods start, and ends with the hold.
+func (v *verification) pause() time.Duration {
+	shortest, longest := settle/20, settle/5
+	holdLeft := v.hold() - time.Since(v.troubled)
+	switch {
+	case v.last.err != nil && v.last.waiting != "":
+		return min(max(time.Since(v.start)/10, shortest), longest)
+	case v.last.err != nil || v.last.waiting != "":
+		return min(max(time.Since(v.start)/3, shortest), longest)
+	case holdLeft > 0:
+		return min(holdLeft, longest)
+	}
+	return longest
+}
+
+// decide may run a trial of Services and DNS.
+func (v *verification) decide(ctx context.Context) (isDecided bool, verdict error) {
+	p, n, isForward := v.last, v.network, v.direction == txn.Forward
+	isWell := p.err == nil && v.worse == nil
+	hasHeld := p.waiting == "" && time.Since(v.troubled) >= v.hold()
+	hasStalled := min(time.Since(v.troubled), time.Since(v.advanced)) >= 3*settle
+	isLoaded := time.Since(v.start) >= v.reloadDelay() || (!isForward && !v.finished)
+	isFinal := isWell && (hasHeld || hasStalled) && isLoaded
+	v.isTrialFinal = v.isTrialFinal && isFinal
+	// Earlier trials stop a harmful rollout before it has reached every node.
+	isInEffect := v.worse == nil && (p.err == nil || p.ready > 0)
+	switch {
+	case errors.Is(p.err, errReverted):
+		return true, p.err
+	case p.obstacle != nil && time.Since(v.unblocked) >= p.obstacle.patience:
+		return true, &txn.Blocked{Obstacle: p.obstacle.clause}
+	case isForward && v.worse != nil && time.Since(v.calm) >= 2*settle:
+		return true, v.worse
+	case isFinal && (n == nil || v.isTrialFinal):
+		return true, v.accept(v.direction, p, v.seen)
+	case n == nil || !isInEffect:
+	case isFinal || n.failure != nil || time.Since(v.tried) >= 3*settle:
+		if v.exercise(ctx, p); isForward && n.failures >= failedTrials {
+			return true, n.failure
+		}
+		v.tried, v.calm, v.isTrialFinal = time.Now(), time.Now(), isFinal && n.failure == nil
+	}
+	return false, nil
+}
+
+func (v *verification) verdictAtTimeout() error {
+	last, n := v.last, v.network
 	if n != nil && n.failure != nil {
 		return n.failure
 	}
-	if worse == nil && most > 0 && last.ready == most && time.Since(advanced) < time.Since(start)/3 && last.waiting != "" {
+	keepsItsPods := v.mostReady > 0 && last.ready == v.mostReady
+	hasAdvancedLately := time.Since(v.advanced) < time.Since(v.start)/3
+	if v.worse == nil && last.waiting != "" && keepsItsPods && hasAdvancedLately {
 		last.waiting = "the rollout is still advancing; kubectl rollout status follows the rest"
-		return e.accept(d, last, seen)
+		return v.accept(v.direction, last, v.seen)
 	}
-	if err := cmp.Or(last.err, worse); err != nil {
+	if err := cmp.Or(last.err, v.worse); err != nil {
 		return err
 	}
 	// One good sample proves nothing: a pod in a crash loop is ready for moments.
-	reason := cmp.Or(last.waiting, fmt.Sprintf("--timeout passed before it had stayed healthy for %s", settle))
+	reason := cmp.Or(last.waiting, fmt.Sprintf("--timeout passed before it had stayed healthy for %s", v.hold()))
 	if n != nil && last.waiting == "" {
 		reason = "--timeout passed before the tests of Services and DNS had ended"
 	}
-	if lastProblem != nil {
-		reason += "; the last problem was: " + lastProblem.Error()
+	if v.lastProblem != nil {
+		reason += "; the last problem was: " + v.lastProblem.Error()
 	}
 	return &txn.NotVerified{Reasons: []string{reason}}
 }
