@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/live/journal"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
@@ -37,8 +38,20 @@ func (x *Fixer) editOnNodes(ctx context.Context, file *edit.File) error {
 		}
 		local = func(ctx context.Context) error { return x.performOnNode(ctx, action) }
 	}
-	remote := remoteedit.Command{Name: "fix " + string(file.Kind), Edit: file.Args()[2:], MayRunTogether: x.isStep() && file.IsRenewal()}
+	remote := remoteedit.Command{Name: "fix " + string(file.Kind), Edit: file.Args()[2:], MayRunTogether: x.mayRunTogether(file)}
 	return x.onNodes(ctx, remote, nil, local)
+}
+
+// mayRunTogether reports whether a plan asks all hosts at once if the edited program is down. The nodes decide the rest.
+// Edits of the kubelet and the container runtime are spared that round of connections, because they always take turns.
+func (x *Fixer) mayRunTogether(file *edit.File) bool {
+	switch file.Kind {
+	case edit.Manifest, edit.ComponentConfig, edit.Credentials:
+		return x.isStep()
+	case edit.Kubeconfig, edit.RestartComponent:
+		return x.isStep() && file.Name != string(host.Kubelet) && !edit.OnlyHastens(file)
+	}
+	return false
 }
 
 // actionOnNode returns nil for an edit that replaces files, and so has a journal.
@@ -101,6 +114,10 @@ func (x *Fixer) editedNode() *fileedit.Node {
 	n.Passing = x.Passing
 	n.Brief = x.Brief
 	n.HasSuccessor = x.HasSuccessor
+	n.PrecedesProof = x.isStep() || x.Brief // on the far end of --ssh, only a plan's step is brief
+	if x.nearEnd != nil {
+		n.IsTogether = x.nearEnd.IsTogether
+	}
 	n.StartTestPod = x.testPodStarter()
 	return n
 }

@@ -70,7 +70,7 @@ func (s *Session) nodeReady(ctx context.Context, t Target) error {
 	if err != nil {
 		return err
 	}
-	if !s.isRenewed(lease) {
+	if !t.RestartsNothing && !s.isRenewed(lease) {
 		return overdue{errors.New("the kubelet has not renewed its Lease")}
 	}
 	node, err := t.NodeObject(ctx)

@@ -75,6 +75,16 @@ func ForRepair(program host.Role) Plan {
 // Names returns all exercises of the plan.
 func (p Plan) Names() []Name { return slices.Concat(p.Required, p.Watched) }
 
+// Slow returns the exercises of the plan that create a pod, and so take seconds.
+func (p Plan) Slow() (names []Name) {
+	for _, d := range selected(p.Names()) {
+		if d.phase == workload {
+			names = append(names, d.name)
+		}
+	}
+	return names
+}
+
 // Join returns the plan that does both.
 func (p Plan) Join(other Plan) Plan {
 	return Plan{

@@ -71,22 +71,48 @@ func (r *Regression) Error() string {
 	return fmt.Sprintf("%s worked before, and now fails: %v", r.title, r.cause)
 }
 
-// Verify runs a plan on processes that have been running since a time.
-func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted time.Time) Verdict {
+// TryEarly repeats exercises on processes that have just restarted, and returns those that have passed by a deadline.
+// A failure shows nothing yet, so [Session.Verify] gives that exercise its whole time afterwards.
+func (s *Session) TryEarly(ctx context.Context, t Target, names []Name, restarted, deadline time.Time) (passed []Name) {
 	s.restarted = restarted
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	pending := selected(names)
+	attempt := func(ctx context.Context) (isDone bool, _ error) {
+		if ctx.Err() != nil {
+			return true, nil
+		}
+		for name, result := range s.round(ctx, t, pending) {
+			if result == nil {
+				passed = append(passed, name)
+			}
+		}
+		pending = slices.DeleteFunc(pending, func(d definition) bool { return slices.Contains(passed, d.name) })
+		return len(pending) == 0, nil
+	}
+	const immediate, sliding = true, true
+	_ = wait.Backoff{Duration: s.Poll}.DelayFunc().Until(ctx, immediate, sliding, attempt) // Verify runs what has not passed
+	return passed
+}
+
+// Verify runs a plan on processes that have been running since a time. It does not repeat the exercises that have
+// passed on them in [Session.TryEarly], except those that look for late effects.
+func (s *Session) Verify(ctx context.Context, t Target, plan Plan, restarted time.Time, passed []Name) Verdict {
+	s.restarted = restarted
+	hasPassed := func(d definition) bool { return d.phase != aftermath && slices.Contains(passed, d.name) }
 	verdict := Verdict{Unverified: slices.Clone(plan.Unseen)}
 	for _, current := range []phase{requests, workload, aftermath} {
 		group := slices.DeleteFunc(selected(plan.Names()), func(d definition) bool { return d.phase != current })
 		if plan.RaisesQuota {
 			group = slices.DeleteFunc(group, s.isBlockedByNoSpace)
 		}
-		results, regression := s.settle(ctx, t, group)
+		results, regression := s.settle(ctx, t, slices.DeleteFunc(slices.Clone(group), hasPassed))
 		if regression != nil {
 			return Verdict{Regression: regression}
 		}
 		for _, d := range group {
 			switch result := results[d.name]; {
-			case result == nil:
+			case hasPassed(d), result == nil:
 				verdict.Working = append(verdict.Working, d.title)
 			case failed(result):
 				verdict.Unverified = append(verdict.Unverified, fmt.Sprintf("%s fails: %v", d.title, result))

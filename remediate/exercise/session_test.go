@@ -3,9 +3,12 @@ package exercise
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"k8s.io/client-go/rest"
 
 	"github.com/ktriage/ktriage/internal/analysis/canary"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -73,4 +76,35 @@ func TestAnAddOnGetsAMinuteToWatchAgain(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnEarlyRunEndsAtItsDeadlineAndSparesOnlyWhatHasPassed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began, alarmChecks := time.Now(), 0
+		target := Target{
+			Kubeconfig: func(Identity) (*rest.Config, error) { return nil, errors.New("no kubeconfig") },
+			EtcdAlarms: func(context.Context) error {
+				if alarmChecks++; alarmChecks == 1 {
+					return errors.New("still starting")
+				}
+				return nil
+			},
+			EtcdPeers: func(context.Context) error { return errors.New("no quorum") },
+		}
+		s := Session{Poll: time.Second, before: map[Name]error{setup.TryEtcdPeers: nil}}
+		names := []Name{setup.TryEtcdAlarms, setup.TryEtcdPeers}
+		passed := s.TryEarly(t.Context(), target, names, began, began.Add(10*time.Second))
+		if !slices.Equal(passed, names[:1]) || time.Since(began) != 10*time.Second {
+			t.Errorf("after %s, these have passed: %q", time.Since(began), passed)
+		}
+		verdict := s.Verify(t.Context(), target, Plan{Required: names}, began, passed)
+		if verdict.Regression == nil || time.Since(began) != 10*time.Second+quickly || alarmChecks != 2 {
+			t.Errorf("got %+v after %s and %d checks of the alarms", verdict, time.Since(began), alarmChecks)
+		}
+		// A kubelet can reject pods, or become NotReady, after an early pass.
+		late := []Name{setup.TryNodeReady}
+		if verdict := s.Verify(t.Context(), target, Plan{Required: late}, began, late); len(verdict.Unverified) == 0 {
+			t.Errorf("a late effect was not looked for again: %+v", verdict)
+		}
+	})
 }

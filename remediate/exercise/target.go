@@ -41,6 +41,8 @@ type Target struct {
 	Lease string
 	// RestartsKubelet makes the canary pod run on this node, and requires the node's pods to stay Ready.
 	RestartsKubelet bool
+	// RestartsNothing says that the kubelet keeps running, so its next heartbeat would show nothing about the edit.
+	RestartsNothing bool
 
 	// IsLocal says that this process runs in the node's network. Anywhere else, a cluster IP may be somebody else's address.
 	IsLocal bool

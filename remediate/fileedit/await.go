@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/ktriage/ktriage/remediate/exercise"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
@@ -43,28 +44,41 @@ type healthWatch struct {
 
 	problem   error     // why the wait is not over
 	view      view      // the latest
+	viewed    time.Time // when that was taken
 	since     time.Time // since when all is healthy; zero if something is not
 	processes []string  // of the needed parts, at that time
+	early     *earlyRun // on those processes; may be nil
 }
 
-// awaitHealthy waits until the needed parts have restarted and stayed healthy, and returns since when they have.
-// It returns unobserved if there is no time to look.
-func (e *Edit) awaitHealthy(
-	ctx context.Context, d txn.Direction, want expectation, unobserved error,
-) (view, time.Time, error) {
+// A steadyState is a node on which the needed parts have stayed healthy.
+type steadyState struct {
+	view   view
+	since  time.Time
+	passed []exercise.Name // meanwhile
+}
+
+// awaitHealthy waits until the needed parts have restarted and stayed healthy. It returns unobserved if there is no
+// time to look.
+func (e *Edit) awaitHealthy(ctx context.Context, d txn.Direction, want expectation, unobserved error) (steadyState, error) {
 	w := &healthWatch{Edit: e, direction: d, want: want, began: time.Now(), exited: map[string]bool{}, problem: unobserved}
 	err := e.node.pollUntil(ctx, w.isSteady)
 	if wait.Interrupted(err) {
 		err = w.problem
 	}
 	if err != nil {
-		return nil, time.Time{}, err
+		w.early.abandon()
+		w.early.wait() // for the deletion of its test objects
+		return steadyState{}, err
 	}
-	return w.view, w.since, nil
+	return steadyState{view: w.view, since: w.since, passed: w.early.wait()}, nil
 }
 
 // isSteady looks at the node once. It returns an error if waiting longer cannot help.
 func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
+	isHolding := !w.since.IsZero() && !w.isHoldOver()
+	if isHolding && time.Since(w.viewed) < w.node.steady/viewsPerHold {
+		return false, nil
+	}
 	v := w.observe(ctx, w.direction)
 	if ctx.Err() != nil { // the requests were cut short
 		return false, nil
@@ -72,7 +86,7 @@ func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
 	if w.isOverwritten(ctx, w.direction) {
 		return false, txn.ErrChanged
 	}
-	w.view = v
+	w.view, w.viewed = v, time.Now()
 	needed := w.needed(v, w.direction, w.want)
 	readers := w.examineReaders(ctx, needed)
 	if readers.notRestarted != "" {
@@ -93,7 +107,15 @@ func (w *healthWatch) isSteady(ctx context.Context) (bool, error) {
 			return false, w.noteUnhealthy(ctx, name, readers.exits)
 		}
 	}
-	if !w.hasStayedHealthy(needed) {
+	if processes := v.processes(needed); w.since.IsZero() || !slices.Equal(processes, w.processes) {
+		w.startOver(fmt.Errorf("the node had not stayed healthy for %s", w.node.steady))
+		w.since, w.processes = time.Now(), processes
+		if readers.whyBlocked == "" {
+			w.startExercises(ctx)
+		}
+		return false, nil
+	}
+	if !w.isHoldOver() {
 		return false, nil
 	}
 	if readers.whyBlocked != "" {
@@ -209,21 +231,14 @@ func (w *healthWatch) lastErrorOf(ctx context.Context, name string, isReader boo
 func (w *healthWatch) startOver(problem error) {
 	w.problem = problem
 	w.since = time.Time{}
+	w.early.abandon()
 }
 
-// hasStayedHealthy reports whether healthy parts have kept their processes for long enough.
-func (w *healthWatch) hasStayedHealthy(names []string) bool {
-	var processes []string
+func (v view) processes(names []string) (processes []string) {
 	for _, name := range names {
-		processes = append(processes, w.view[name].process)
+		processes = append(processes, v[name].process)
 	}
-	if w.since.IsZero() || !slices.Equal(processes, w.processes) {
-		w.problem = fmt.Errorf("the node had not stayed healthy for %s", w.node.steady)
-		w.since = time.Now()
-		w.processes = processes
-		return false
-	}
-	return time.Since(w.since) >= w.node.steady
+	return processes
 }
 
 // unhealthy returns the error for a part that does not work.

@@ -212,7 +212,7 @@ func (c *credentialsEdit) verify(ctx context.Context, d txn.Direction) error {
 	if len(want.excused) == 0 {
 		return c.verifyRestart(ctx, d, want)
 	}
-	if _, _, err := c.awaitHealthy(ctx, d, want, errNotObserved); err != nil {
+	if _, err := c.awaitHealthy(ctx, d, want, errNotObserved); err != nil {
 		return err
 	}
 	return notVerified(append(reasons, "the new files are valid; run ktriage doctor again")...)

@@ -94,7 +94,11 @@
 // a healthy pod, or a running one that may keep data.
 //
 // If the scheduler or controller manager exits meanwhile, its exited containers are removed once, which ends the
-// kubelet's back-off. Then the exercises that ran just before the edit are repeated (package exercise).
+// kubelet's back-off. The exercises that ran just before the edit are repeated (package exercise). Those that create a
+// pod start during the 10 seconds, and count if they pass and no process changes. The others follow.
+//
+// In a plan, the repair of something that was down ends the 10 seconds once its required exercises have passed. See
+// late_crash.go for the exceptions, and together.go for the edits that all nodes make at once.
 //
 // The edit fails if the first step times out or the instance exits three times. It also fails if an exercise that
 // passed before keeps failing for 20 seconds, or for 60 if the exercise waits for another component. It is kept, but

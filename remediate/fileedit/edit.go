@@ -45,6 +45,7 @@ type Edit struct {
 	worked      []exercise.Name // the exercises that passed before the edit
 	unknownFlag string          // a flag on which the reader exited, because it has no such flag
 	unchecked   []string        // what the guards of the last preview went on without
+	hasRisks    bool            // the table of settings has a hazard for one of the changes
 	podsBefore  []runningPod
 	began       time.Time
 

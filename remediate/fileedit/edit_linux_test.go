@@ -51,6 +51,7 @@ type rig struct {
 	stored         map[string]string // in etcd, by the key below the prefix
 	hasRealEtcd    bool
 	isFirstOfPlan  bool // of several nodes
+	configure      func(*Node)
 }
 
 func newRig(t *testing.T) *rig {
@@ -116,11 +117,14 @@ func (r *rig) node() *Node {
 		}
 		return fmt.Sprintf("MainPID=%d\nNRestarts=0\n", 100+r.restarts), nil
 	}
+	if r.configure != nil {
+		r.configure(n)
+	}
 	return n
 }
 
-// fix takes the words after ktriage fix.
-func (r *rig) fix(command string) error {
+// plan takes the words after ktriage fix.
+func (r *rig) plan(command string) (*Edit, error) {
 	words := strings.Split(command, " --")
 	kind, name, _ := strings.Cut(words[0], " ")
 	f := &edit.File{Kind: edit.Kind(kind), Name: name}
@@ -130,7 +134,11 @@ func (r *rig) fix(command string) error {
 		r.must(err)
 		f.Changes = append(f.Changes, c)
 	}
-	e, err := r.node().Plan(r.t.Context(), f)
+	return r.node().Plan(r.t.Context(), f)
+}
+
+func (r *rig) fix(command string) error {
+	e, err := r.plan(command)
 	if err != nil {
 		return err
 	}

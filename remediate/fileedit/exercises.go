@@ -133,7 +133,7 @@ func storesIn(apiServer, member *content.Pod) bool {
 func (e *Edit) Baseline(ctx context.Context, d txn.Direction) {
 	e.began = time.Now()
 	e.podsBefore, _ = e.runningPods(ctx) // without them, no loss can be reported
-	e.session = exercise.Session{Poll: 2 * e.node.poll.Duration, MaxWait: e.node.maxWait, Note: e.node.Note}
+	e.session = exercise.Session{Poll: 4 * e.node.poll.Duration, MaxWait: e.node.maxWait, Note: e.node.Note}
 	names := e.exercisePlan(d).Names()
 	if d == txn.Back { // the undo of a repair is allowed to break again what that repaired
 		names = e.exercisePlan(d).Required
@@ -193,12 +193,18 @@ func (e *Edit) hasRefusedLogin() bool {
 // Exercised implements txn.Exerciser.
 func (e *Edit) Exercised() []string { return e.working }
 
-// verifyFunctions exercises processes that have been healthy since a time.
-func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, v view, since time.Time) error {
+// verifyFunctions runs the exercises that have not passed yet.
+func (e *Edit) verifyFunctions(ctx context.Context, d txn.Direction, steady steadyState) error {
+	v := steady.view
 	if e.isUndo && !e.readersAreHealthy(v) {
 		return notVerified(strings.Join(e.kind.readers(v), ", ") + " is not healthy, as before the edit")
 	}
-	verdict := e.session.Verify(ctx, e.exerciseTarget(ctx, d, v), e.exercisePlan(d), since)
+	plan := e.exercisePlan(d)
+	if d == txn.Forward && len(plan.Unseen) > 0 && e.isRepairBeforeProof() {
+		// The edit is unverified in any case, and only what worked before can roll it back. The proof tests the rest.
+		plan.Watched = slices.DeleteFunc(plan.Watched, func(name exercise.Name) bool { return !slices.Contains(e.worked, name) })
+	}
+	verdict := e.session.Verify(ctx, e.exerciseTarget(ctx, d, v), plan, steady.since, steady.passed)
 	e.working = verdict.Working
 	switch {
 	case verdict.Regression != nil:
@@ -229,6 +235,7 @@ func (e *Edit) exerciseTarget(ctx context.Context, d txn.Direction, v view) exer
 	t := e.api(ctx)
 	config := e.kind.kubeletSetup()
 	t.IsLocal = n.root == ""
+	t.RestartsNothing = len(e.kind.restarts(v)) == 0
 	t.ClusterDomain = config.value(d, "clusterDomain")
 	t.ClusterDNS = strings.FieldsFunc(config.value(d, "clusterDNS"), func(r rune) bool { return r == ',' })
 	member := e.kind.exerciseNeeds(v, d).etcdMember

@@ -69,11 +69,8 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 	t.Parallel()
 	const raise = "manifest kube-scheduler --set-flag kube-api-qps=100"
 	standby := func(r *rig) { r.SetLeader("cp-2") }
-	withFlag := func(pod string, flags ...string) func(*rig) {
-		return func(r *rig) { r.must(r.Write(manifests+pod+".yaml", r.Manifest(pod, flags...))) }
-	}
 	otherEtcd := func(r *rig) {
-		withFlag("kube-apiserver", "--etcd-servers=https://127.0.0.1:1")(r)
+		withFlags("kube-apiserver", "--etcd-servers=https://127.0.0.1:1")(r)
 		r.must(r.Write(manifests+"etcd.yaml", strings.Replace(r.Manifest("etcd"), "example", "example:3.6.4", 1)))
 	}
 	for _, c := range []struct {
@@ -84,16 +81,16 @@ func TestOnlyWhatWasExercisedIsVerified(t *testing.T) {
 		{"the leader schedules", nil, raise, "is verified\nseen to work: scheduling a pod, work by this instance"},
 		{"a standby does not", standby, raise, "not verified: work by this instance was not tested: it is a standby"},
 		{"verbosity needs no leader", standby, "manifest kube-scheduler --set-flag v=2", "is verified"},
-		{"nor does a flag that does not exist", withFlag("kube-scheduler", "--crash"), "manifest kube-scheduler --remove-flag crash", "is verified"},
+		{"nor does a flag that does not exist", withFlags("kube-scheduler", "--crash"), "manifest kube-scheduler --remove-flag crash", "is verified"},
 		{"a lower limit", nil, "manifest kube-scheduler --set-flag kube-api-qps=1", "but not verified: the lower limit of --kube-api-qps"},
 		{"a misspelled field", nil, "kubelet-config --set maxPod=200", "but not verified: ktriage does not know what depends on maxPod"},
 		{"a flag's name as a field", nil, "kubelet-config --set max-pods=200", "but not verified: ktriage does not know what depends on max-pods"},
 		{"a flag set as a field", nil, "manifest kube-apiserver --append spec.containers[0].command=--oidc-client-id=x", "depends on --oidc-client-id\n"},
 		{"another etcd's writes", otherEtcd, "manifest etcd --set-image new:3.6.5", "but not verified: no API server"},
-		{"a function that failed before", withFlag("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails:"},
-		{"the repair of a wrong audience", withFlag("kube-apiserver", "--api-audiences=vault"), "manifest kube-apiserver --remove-flag api-audiences", "accepting the tokens of running pods, accepting a new token"},
-		{"a repair that uncovers another fault", withFlag("kube-scheduler", "--idle", "--crash"), "manifest kube-scheduler --remove-flag crash", "scheduling a pod fails"},
-		{"an alarm that the edit is not about", withFlag("etcd", "--fill"), "manifest etcd --set-flag log-level=debug", "ALARM NOSPACE"},
+		{"a function that failed before", withFlags("kube-scheduler", "--idle"), raise, "but not verified: scheduling a pod fails:"},
+		{"the repair of a wrong audience", withFlags("kube-apiserver", "--api-audiences=vault"), "manifest kube-apiserver --remove-flag api-audiences", "accepting the tokens of running pods, accepting a new token"},
+		{"a repair that uncovers another fault", withFlags("kube-scheduler", "--idle", "--crash"), "manifest kube-scheduler --remove-flag crash", "scheduling a pod fails"},
+		{"an alarm that the edit is not about", withFlags("etcd", "--fill"), "manifest etcd --set-flag log-level=debug", "ALARM NOSPACE"},
 		{"a probe without its host", nil, "manifest kube-scheduler --remove spec.containers[0].readinessProbe.httpGet.host", "but not verified"},
 		{
 			"no credentials", func(r *rig) { r.must(os.Remove(r.Root + "/etc/kubernetes/admin.conf")) },

@@ -100,7 +100,9 @@ func (e *Edit) checkHazards(ctx context.Context, d txn.Direction) (warnings []st
 		warnings = append(warnings, "WARNING: "+reason)
 	}
 	var losesKeys bool
-	for _, r := range c.risks() {
+	risks := c.risks()
+	e.hasRisks = len(risks) > 0
+	for _, r := range risks {
 		if r.Guard == setup.FitsUse && r.Harm == setup.EvictsPods && len(unmeasured) > 0 {
 			r.Guard = setup.Drained
 			r.Effect += " (" + unmeasured[0] + ")"

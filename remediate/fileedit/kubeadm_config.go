@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,8 +32,8 @@ type kubeadmSource struct {
 	plan func(document []byte, d txn.Direction) (kubeadmconfig.Plan, error)
 	// node is the edited one. nodeLabel selects those that share the ConfigMap, and is empty if all do.
 	node, nodeLabel string
-	// hasSettings reports whether another node is seen to run with the settings of a plan.
-	hasSettings func(_ context.Context, _ *writer.Kube, node string, _ kubeadmconfig.Plan) bool
+	// hasSettings reports whether another node is seen to have the settings of a plan, and whether its program is ready.
+	hasSettings func(_ context.Context, _ *writer.Kube, node string, _ kubeadmconfig.Plan) (has, isReady bool)
 }
 
 func (s *kubeadmSource) String() string { return "ConfigMap kube-system/" + s.name }
@@ -65,14 +66,17 @@ func (m *manifestEdit) kubeadmSource(ctx context.Context) *kubeadmSource {
 	s.plan = func(document []byte, d txn.Direction) (kubeadmconfig.Plan, error) {
 		return kubeadmconfig.ForPod(document, node, m.untabbedPod(!d), m.untabbedPod(d))
 	}
-	s.hasSettings = func(ctx context.Context, api *writer.Kube, other string, plan kubeadmconfig.Plan) bool {
+	s.hasSettings = func(ctx context.Context, api *writer.Kube, other string, plan kubeadmconfig.Plan) (bool, bool) {
 		var text []byte
 		if getObject(ctx, api, "/api/v1/namespaces/kube-system/pods/"+m.podName+"-"+other, &text) != nil {
-			return false
+			return false, false
 		}
 		mirror, err := content.ParsePod(text)
+		if err != nil {
+			return false, false
+		}
 		isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue }
-		return err == nil && slices.ContainsFunc(mirror.Status.Conditions, isReady) && plan.HasSettings(mirror, edited)
+		return plan.HasSettings(mirror, edited), slices.ContainsFunc(mirror.Status.Conditions, isReady)
 	}
 	return s
 }
@@ -82,9 +86,10 @@ func (k *kubeletConfigEdit) kubeadmSource(ctx context.Context) *kubeadmSource {
 	s.plan = func(document []byte, d txn.Direction) (kubeadmconfig.Plan, error) {
 		return kubeadmconfig.ForKubelet(document, k.effective(!d), k.effective(d))
 	}
-	s.hasSettings = func(ctx context.Context, api *writer.Kube, other string, plan kubeadmconfig.Plan) bool {
+	s.hasSettings = func(ctx context.Context, api *writer.Kube, other string, plan kubeadmconfig.Plan) (bool, bool) {
 		var running struct{ KubeletConfig map[string]any }
-		return getObject(ctx, api, "/api/v1/nodes/"+other+"/proxy/configz", &running) == nil && plan.HasKubeletSettings(running.KubeletConfig)
+		answers := getObject(ctx, api, "/api/v1/nodes/"+other+"/proxy/configz", &running) == nil
+		return answers && plan.HasKubeletSettings(running.KubeletConfig), answers
 	}
 	return s
 }
@@ -148,10 +153,14 @@ func (e *Edit) writeConfig(ctx context.Context, c storedConfig) error {
 }
 
 // A laggingNode shares the ConfigMap, and may still have the previous values.
-type laggingNode string
+type laggingNode struct {
+	name string
+	// isStarting says that it has the new values, and is not ready yet.
+	isStarting bool
+}
 
 func (n laggingNode) Error() string {
-	return "node " + string(n) + " shares it, and was not seen to have the edit"
+	return "node " + n.name + " shares it, and was not seen to have the edit"
 }
 
 // checkOtherNodes returns an error unless every other node that shares the ConfigMap is seen to have the settings.
@@ -165,11 +174,32 @@ func (c storedConfig) checkOtherNodes(ctx context.Context) error {
 		return fmt.Errorf("cannot tell which nodes share it, because their list lacks this one, %s", c.node)
 	}
 	for _, other := range nodes.Items {
-		if other.Name != c.node && !c.hasSettings(ctx, c.api, other.Name, c.Plan) {
-			return laggingNode(other.Name)
+		if other.Name == c.node {
+			continue
+		}
+		if has, isReady := c.hasSettings(ctx, c.api, other.Name, c.Plan); !has || !isReady {
+			return laggingNode{name: other.Name, isStarting: has}
 		}
 	}
 	return nil
+}
+
+// mirrorPodWait covers two periods of the startup probes that kubeadm writes.
+const mirrorPodWait = 22 * time.Second
+
+// awaitOtherNodes is checkOtherNodes for an edit that may be faster than the mirror pods of the plan's other nodes.
+func (e *Edit) awaitOtherNodes(ctx context.Context, c storedConfig) (problem error) {
+	n := e.node
+	isLastOfPlan := n.PrecedesProof && !n.HasSuccessor
+	deadline := time.Now().Add(cmp.Or(n.maxWait, mirrorPodWait))
+	problem = errNotObserved
+	_ = n.pollUntil(ctx, func(ctx context.Context) (bool, error) { // problem says more than the context's error
+		problem = c.checkOtherNodes(ctx)
+		other, isLagging := errors.AsType[laggingNode](problem)
+		mayCatchUp := isLastOfPlan && isLagging && (other.isStarting || n.isTogether())
+		return !mayCatchUp || !time.Now().Before(deadline), nil
+	})
+	return problem
 }
 
 // diff is empty if the ConfigMap needs no change, or was not read.
@@ -223,7 +253,7 @@ func (e *Edit) previewStorage(ctx context.Context, d txn.Direction) []string {
 
 // store puts an edit that was kept into the ConfigMap, or says how to do that.
 func (e *Edit) store(ctx context.Context, runner txn.Runner) {
-	ctx, cancel := context.WithTimeout(ctx, storingTimeout)
+	ctx, cancel := context.WithTimeout(ctx, mirrorPodWait+storingTimeout)
 	defer cancel()
 	s := e.kind.kubeadmSource(ctx)
 	if s == nil {
@@ -236,7 +266,8 @@ func (e *Edit) store(ctx context.Context, runner txn.Runner) {
 		return
 	}
 	var lines []string
-	if len(c.Settings) > 0 {
+	leavesItToLast := e.node.HasSuccessor && e.node.isTogether() // two writes would conflict
+	if len(c.Settings) > 0 && !leavesItToLast {
 		err := e.storeIfSafe(ctx, runner, c)
 		_, isEarly := errors.AsType[laggingNode](err)
 		switch {
@@ -267,7 +298,7 @@ func (e *Edit) storeIfSafe(ctx context.Context, runner txn.Runner, c storedConfi
 	case !c.isAdmin:
 		return errors.New("this node has no admin.conf")
 	}
-	if err := c.checkOtherNodes(ctx); err != nil {
+	if err := e.awaitOtherNodes(ctx, c); err != nil {
 		return err
 	}
 	// The edit may have begun while the API server was down, when neither the halt switch nor the lock could be read.

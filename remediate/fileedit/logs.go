@@ -15,6 +15,9 @@ import (
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
+// oomKilled is the runtime's reason for a container that has reached its memory limit.
+const oomKilled = "OOMKilled"
+
 // lastError returns why a container ended or fails, in its own words if it has any.
 func (n *Node) lastError(ctx context.Context, c cri.Container) string {
 	var status cri.Status
@@ -30,7 +33,7 @@ func (n *Node) lastError(ctx context.Context, c cri.Container) string {
 	}
 	logged := errorIn(lastwords.Read(status.Log, log))
 	switch {
-	case !c.Exited, logged != "" && status.Reason != "OOMKilled":
+	case !c.Exited, logged != "" && status.Reason != oomKilled:
 		return logged
 	case status.Reason == "":
 		return ""

@@ -185,13 +185,13 @@ func keepsDataInContainer(pod *content.Pod) bool {
 // verifyDataIsBack fails only for etcd. Its clients have cached the empty database, so it then restarts them.
 func (m *manifestEdit) verifyDataIsBack(ctx context.Context, want expectation) error {
 	want.excused = without(m.before.names(), []string{m.podName})
-	v, _, err := m.awaitHealthy(ctx, txn.Forward, want, errNotObserved)
+	steady, err := m.awaitHealthy(ctx, txn.Forward, want, errNotObserved)
 	if err != nil {
 		return fmt.Errorf("%w\nonce etcd is healthy, restart the API server, "+
 			"the controller manager and the scheduler, which have cached the empty database", err)
 	}
 	m.hastened = nil // each client may need another early start after its restart
-	restarted, reasons := m.restartClients(ctx, v)
+	restarted, reasons := m.restartClients(ctx, steady.view)
 	reasons = append(reasons, m.awaitClients(ctx, restarted)...)
 	if len(reasons) > 0 {
 		return notVerified(reasons...)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path"
 	"strings"
@@ -39,6 +40,10 @@ type Node struct {
 	Brief bool
 	// HasSuccessor says that another node gets the same edit next.
 	HasSuccessor bool
+	// PrecedesProof says that the edit is a step of a plan, which ends with the proof of its problem.
+	PrecedesProof bool
+	// IsTogether, if set, reports whether all nodes get the edit at once. That is known after the confirmation.
+	IsTogether func() bool
 	// StartTestPod is that of [exercise.Target].
 	StartTestPod canary.Runner
 
@@ -50,8 +55,7 @@ type Node struct {
 	kubeletStarted         time.Time // zero if it does not run
 	socket                 string    // of the container runtime
 
-	// steady is how long everything must stay healthy. A leader that cannot renew its lease exits after 10s.
-	steady     time.Duration
+	steady     time.Duration // see lateCrashHold
 	poll       wait.Backoff
 	stuckAfter time.Duration
 	maxWait    time.Duration // for an exercise to pass; 0 leaves that to the exercise
@@ -73,8 +77,8 @@ type Node struct {
 func Inspect(root string) *Node {
 	n := &Node{
 		root:       etcdnode.Root(root),
-		steady:     10 * time.Second,
-		poll:       wait.Backoff{Duration: time.Second},
+		steady:     lateCrashHold,
+		poll:       wait.Backoff{Duration: 250 * time.Millisecond, Factor: 1.05, Steps: math.MaxInt, Cap: time.Second},
 		stuckAfter: stuckAfter,
 		freeBytes:  freeBytes,
 		lastValue:  store.lastValue,
@@ -92,6 +96,8 @@ func Inspect(root string) *Node {
 	}
 	return n
 }
+
+func (n *Node) isTogether() bool { return n.IsTogether != nil && n.IsTogether() }
 
 func (n *Node) note(format string, a ...any) {
 	if n.Note != nil {

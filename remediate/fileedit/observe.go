@@ -56,6 +56,8 @@ type part struct {
 	running bool
 	args    []string
 	runs    []cri.Container
+	// wasOOMKilled is about its latest run.
+	wasOOMKilled bool
 }
 
 func (p part) ok() bool { return p.seen && p.problem == "" }
@@ -182,6 +184,7 @@ func (n *Node) instances(ctx context.Context, pods ...*content.Pod) ([]part, err
 				in.process = in.runs[0].ID
 				in.running = in.runs[0].Running
 				in.args = status.Args
+				in.wasOOMKilled = status.Reason == oomKilled
 			}
 		}
 		return err

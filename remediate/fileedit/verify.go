@@ -31,26 +31,29 @@ type expectation struct {
 	isOtherFault func(lastError string) bool
 	// onHealthy is called before the exercises.
 	onHealthy func()
+
+	isExercised bool // set by verifyRestart
 }
 
 // verifyRestart requires the node to be healthy before the exercises, and to have the same processes after them.
 func (e *Edit) verifyRestart(ctx context.Context, d txn.Direction, want expectation) error {
 	problem := errNotObserved
+	want.isExercised = true
 	for {
 		e.working = nil
-		healthy, since, err := e.awaitHealthy(ctx, d, want, problem)
+		steady, err := e.awaitHealthy(ctx, d, want, problem)
 		if err != nil {
 			return err
 		}
 		if want.onHealthy != nil {
 			want.onHealthy()
 		}
-		verdict := e.verifyFunctions(ctx, d, healthy, since)
+		verdict := e.verifyFunctions(ctx, d, steady)
 		hasFailed := verdict != nil && !errors.As(verdict, new(*txn.NotVerified))
 		if hasFailed || errors.Is(ctx.Err(), context.Canceled) {
 			return verdict
 		}
-		if problem = e.checkUnchanged(context.WithoutCancel(ctx), d, want, healthy); problem == nil {
+		if problem = e.checkUnchanged(context.WithoutCancel(ctx), d, want, steady.view); problem == nil {
 			return verdict
 		}
 	}

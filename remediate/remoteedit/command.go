@@ -42,8 +42,7 @@ type Command struct {
 	IsConfirmed bool
 	// Brief is for a step of a plan, whose title names its hosts.
 	Brief bool
-	// MayRunTogether edits all hosts at once, if the edit is a [txn.Rescue] on each. The far ends must ask their question.
-	// It is for nodes that cannot recover without each other.
+	// MayRunTogether edits all hosts at once, if the [txn.Replica] of each allows that. The far ends must ask their question.
 	MayRunTogether bool
 	// MayBatch edits several workers at once, after the edit is proved on one. The far ends must ask their question.
 	MayBatch bool

@@ -2,6 +2,7 @@ package remoteedit
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,10 +21,12 @@ type relay struct {
 	operator     txn.Operator
 	host         string
 	startTestPod PodStarter
+	// confirmation, if set, is sent in the place of yes.
+	confirmation string
 
 	preview txn.Shown
 	// These are what the node has said about its edit.
-	isVerified, wasDown, isWorker bool
+	isVerified, wasDown, isWorker, needsNoTurn bool
 	// latestPod is how the start of its latest test pod has ended, if the near end has made that.
 	latestPod canary.Outcome
 }
@@ -44,13 +47,13 @@ func (r *relay) handle(ctx context.Context, line string, stdin io.Writer) (err e
 	printable := func(line string) string { return r.console.Rename(term.Clean(line)) + "\n" }
 	switch {
 	case line == question && r.operator.Confirm(ctx):
-		_, err = fmt.Fprintln(stdin, "yes")
+		_, err = fmt.Fprintln(stdin, cmp.Or(r.confirmation, yes))
 	case line == question:
 		err = txn.ErrNotConfirmed
 	case strings.HasPrefix(line, decision):
 		answer := "no"
 		if r.operator.Decide(ctx, "on "+r.host+": "+term.Clean(line[len(decision):])) {
-			answer = "yes"
+			answer = yes
 		}
 		_, err = fmt.Fprintln(stdin, answer)
 	case strings.HasPrefix(line, testPod):
@@ -61,8 +64,8 @@ func (r *relay) handle(ctx context.Context, line string, stdin io.Writer) (err e
 		r.isVerified = true
 	case line == outage:
 		r.wasDown = true
-	case line == rescue:
-		r.preview.IsRescue = true
+	case line == needsNoTurn:
+		r.preview.MayRunTogether, r.needsNoTurn = true, true
 	case strings.HasPrefix(line, diffLine):
 		r.preview.Diff += printable(line[len(diffLine):])
 	case strings.HasPrefix(line, previewLine):

@@ -19,7 +19,7 @@ import (
 
 // PeerFlag makes ktriage the far end. Its value is the host, for the commands that it prints.
 // Rename it whenever the tags change: a ktriage that does not know the flag is replaced with a temporary copy.
-const PeerFlag = "ssh-edited-host"
+const PeerFlag = "ssh-peer-host"
 
 // BriefFlag gives the far end [txn.Runner.Brief].
 const BriefFlag = "ssh-brief"
@@ -59,11 +59,14 @@ const (
 	diffLine    = "4 "
 	previewLine = "3 "
 	binding     = "! binding "
-	// rescue is a whole line of a preview. It stands for [txn.Shown.IsRescue].
-	rescue = "! rescue"
+	// needsNoTurn is a whole line of a preview. It stands for [txn.Shown.MayRunTogether].
+	needsNoTurn = "! together"
 	// testObjects precedes the JSON of [txn.Shown.TestObjects].
 	testObjects = "! tests "
 )
+
+// The answers that confirm a question. With yesTogether, all nodes get the edit at once.
+const yes, yesTogether = "yes", "together"
 
 type tagged struct {
 	to  io.Writer
@@ -91,6 +94,8 @@ type NearEnd struct {
 
 	out    io.Writer
 	answer <-chan string
+	// isTogether is set by the answer to the question.
+	isTogether bool
 	// asking is held during a request for a test pod, and guards podRequests.
 	asking      sync.Mutex
 	podRequests int
@@ -104,8 +109,8 @@ func (n *NearEnd) Show(preview txn.Shown) error {
 	if _, err := io.WriteString(&tagged{to: n.out, tag: previewLine}, preview.Text); err != nil {
 		return err
 	}
-	if preview.IsRescue {
-		fmt.Fprintln(n.out, rescue) // the next write reports an error
+	if preview.MayRunTogether {
+		fmt.Fprintln(n.out, needsNoTurn) // the next write reports an error
 	}
 	objects, _ := json.Marshal(preview.TestObjects) // both have only strings
 	bound, _ := json.Marshal(preview.Binding)
@@ -125,11 +130,15 @@ func (n *NearEnd) ask(ctx context.Context, line string) bool {
 	fmt.Fprintln(n.out, line)
 	select {
 	case line := <-n.answer:
-		return line == "yes"
+		n.isTogether = n.isTogether || line == yesTogether
+		return line == yes || line == yesTogether
 	case <-ctx.Done():
 		return false
 	}
 }
+
+// IsTogether reports whether the near end has confirmed the edit for all nodes at once.
+func (n *NearEnd) IsTogether() bool { return n.isTogether }
 
 // Verified says that the node has no unverified change, which lets the rollout go on.
 func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }

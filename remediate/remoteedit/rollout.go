@@ -32,6 +32,7 @@ type rollout struct {
 
 	done, skipped, unverified []string
 	hasWorkingNode            bool
+	needingNoTurn             int // the hosts whose preview says so
 	seen                      outputs
 	// provedWorkers counts those on which the edit was seen to work. goesAlone has the hosts that have left a batch.
 	provedWorkers int
@@ -65,7 +66,7 @@ func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 		r.sessions = runAtOnce(r.sessions)
 	}
 	err = errNotAllDown
-	if r.MayRunTogether && !r.readOnly && len(r.hosts) > 1 {
+	if r.mayTryTogether() && !r.readOnly {
 		err = r.runTogether(ctx)
 	}
 	if errors.Is(err, errNotAllDown) {
@@ -76,6 +77,9 @@ func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 		return err
 	case len(r.done) == 0:
 		return fmt.Errorf("%w on %s", ErrNothingToDo, abridged(r.hosts))
+	}
+	if r.readOnly && r.mayTryTogether() && r.needingNoTurn == len(r.hosts) {
+		fmt.Fprintln(r.console.Stdout, togetherNote)
 	}
 	if !r.hasWorkingNode && r.OnOutage != nil {
 		r.OnOutage()
@@ -251,6 +255,9 @@ func (r *rollout) record(v *visit) error {
 	default:
 		return usererr.Hint(fmt.Errorf("failed on %s (exit code %d)%s", host, v.exit.Code, strings.TrimRight("\n"+v.exit.Stderr, "\n")),
 			cmp.Or(r.Hint, "ktriage fix undo --list --ssh="+host+" shows the state of its edits"))
+	}
+	if v.needsNoTurn {
+		r.needingNoTurn++
 	}
 	r.hasWorkingNode = r.hasWorkingNode || !v.wasDown
 	if v.isVerified || r.readOnly {

@@ -33,11 +33,14 @@ func (f farEnd) session(edits *atomic.Int32) session {
 		go func() {
 			defer out.Close()
 			if f.isDown {
-				fmt.Fprintln(out, rescue)
+				fmt.Fprintln(out, needsNoTurn)
 			}
 			fmt.Fprintln(out, binding+"{}")
 			fmt.Fprintln(out, question)
-			if answer, _ := bufio.NewReader(answers).ReadString('\n'); answer != "yes\n" {
+			answer, _ := bufio.NewReader(answers).ReadString('\n')
+			if answer == yesTogether+"\n" {
+				fmt.Fprintln(out, output+"told that it runs together")
+			} else if answer != yes+"\n" {
 				exit.Code = exitRefused
 				return
 			}
@@ -91,9 +94,10 @@ func TestNodesAreEditedTogetherOnlyIfAllAreDown(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				operator := &consenter{}
 				var edits atomic.Int32
+				var printed strings.Builder
 				r := &rollout{
 					Command: Command{Brief: true, MayRunTogether: test.mayRunTogether, Operator: operator}, hosts: hosts,
-					console: console.Console{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard},
+					console: console.Console{Stdin: strings.NewReader(""), Stdout: &printed, Stderr: io.Discard},
 				}
 				for _, node := range test.nodes {
 					r.sessions = append(r.sessions, node.session(&edits))
@@ -105,6 +109,9 @@ func TestNodesAreEditedTogetherOnlyIfAllAreDown(t *testing.T) {
 				}
 				if got := slices.Sorted(slices.Values(operator.confirmed)); !slices.Equal(got, hosts[:test.edited]) {
 					t.Errorf("the confirmed previews are those of %q, want %q", got, hosts[:test.edited])
+				}
+				if got, want := strings.Contains(printed.String(), "runs together"), test.minutes == 1; got != want {
+					t.Errorf("the nodes were told that they run together: %t, want %t", got, want)
 				}
 				if got := int(edits.Load()); got != test.edited {
 					t.Errorf("%d nodes were edited, want %d", got, test.edited)
@@ -128,5 +135,27 @@ func TestNoNodeIsEditedTogetherIfOneIsDeclined(t *testing.T) {
 	}
 	if err := r.run(t.Context(), Stop); !errors.Is(err, txn.ErrNotConfirmed) || edits.Load() != 0 {
 		t.Errorf("got %v and %d edits, want a refusal and none", err, edits.Load())
+	}
+}
+
+func TestThePreviewSaysThatNodesAreEditedTogether(t *testing.T) {
+	previewing := func(lines ...string) session {
+		return func(talk sshnode.Dialogue) (sshnode.Exit, *collectors.Gap) {
+			if err := talk(unheard{io.Discard}, strings.NewReader(strings.Join(append(lines, binding+"{}"), "\n"))); err != nil {
+				t.Error(err)
+			}
+			return sshnode.Exit{}, nil
+		}
+	}
+	for want, second := range map[bool]session{true: previewing(needsNoTurn), false: previewing()} {
+		var printed strings.Builder
+		r := &rollout{
+			Command: Command{Brief: true, MayRunTogether: true, Operator: &consenter{}}, readOnly: true,
+			console: console.Console{Stdout: &printed, Stderr: io.Discard},
+			hosts:   []string{"cp-1", "cp-2"}, sessions: []session{previewing(needsNoTurn), second},
+		}
+		if err := r.run(t.Context(), Stop); err != nil || strings.Contains(printed.String(), togetherNote) != want {
+			t.Errorf("got %v and %q, want the note: %t", err, &printed, want)
+		}
 	}
 }

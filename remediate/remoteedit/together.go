@@ -4,10 +4,19 @@ import (
 	"context"
 	"errors"
 	"slices"
+
+	"github.com/ktriage/ktriage/internal/kube"
 )
 
 // errNotAllDown says that the hosts must take turns. Nothing was changed or printed.
-var errNotAllDown = errors.New("the edit is not a rescue on every node")
+var errNotAllDown = errors.New("the edit must wait for its turn on some node")
+
+const togetherNote = "it is down on all of these nodes, so they are edited together"
+
+// mayTryTogether also bounds the connections.
+func (r *rollout) mayTryTogether() bool {
+	return r.MayRunTogether && len(r.hosts) > 1 && len(r.hosts) <= kube.MaxControlPlane
+}
 
 // runTogether edits all hosts at once. Each waits at its question until the previews of all are known and confirmed.
 func (r *rollout) runTogether(ctx context.Context) error {
@@ -16,18 +25,19 @@ func (r *rollout) runTogether(ctx context.Context) error {
 	}
 	held := r.hold(ctx, r.allHosts())
 	refusal := errNotAllDown
-	if !slices.ContainsFunc(held.visits, func(h *heldVisit) bool { return !h.isAsked || !h.shown.IsRescue }) {
+	if !slices.ContainsFunc(held.visits, func(h *heldVisit) bool { return !h.isAsked || !h.needsNoTurn }) {
 		refusal = r.confirmAll(ctx, held.visits)
 	}
 	if refusal != nil {
 		held.release(nil)
 		return refusal
 	}
-	r.console.Passing("all nodes are down, so they are edited together")
-	held.release(held.visits)
+	r.console.Passing(togetherNote)
 	var visits []*visit
 	for _, h := range held.visits {
+		h.confirmation = yesTogether
 		visits = append(visits, h.visit)
 	}
+	held.release(held.visits)
 	return r.recordAll(visits, nil)
 }

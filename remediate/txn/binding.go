@@ -50,8 +50,8 @@ type Shown struct {
 	Diff, Text  string
 	TestObjects canary.Footprint
 	Binding     Binding
-	// IsRescue is that of a [Rescue].
-	IsRescue bool
+	// MayRunTogether is that of a [Replica].
+	MayRunTogether bool
 }
 
 func (s Shown) String() string {

@@ -105,6 +105,17 @@ func keepRescue(ctx context.Context, t Target, err error) error {
 	return &NotVerified{Reasons: []string{err.Error()}}
 }
 
+// A Replica is a Target that exists on several nodes, which normally take turns.
+type Replica interface {
+	// MayRunTogether reports whether the edit need not wait for its turn, provided that this is so on every node.
+	MayRunTogether() bool
+}
+
+func mayRunTogether(t Target) bool {
+	replica, ok := t.(Replica)
+	return ok && replica.MayRunTogether()
+}
+
 // An Exerciser is a Target that is verified by making the cluster do work, before and after a write.
 type Exerciser interface {
 	// Baseline finds out what works before a write. It may create temporary objects, so it follows the confirmation.
@@ -396,7 +407,8 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			text += clean(line) + "\n"
 		}
 	}
-	shown := Shown{Diff: p.Diff, Text: text, TestObjects: p.TestObjects, Binding: p.Binding, IsRescue: d == Forward && isRescue(t)}
+	wasRescue := d == Forward && isRescue(t)
+	shown := Shown{Diff: p.Diff, Text: text, TestObjects: p.TestObjects, Binding: p.Binding, MayRunTogether: d == Forward && mayRunTogether(t)}
 	if err := r.show(shown); err != nil || r.DryRun {
 		return nil, err
 	}
@@ -418,7 +430,7 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			return nil, err
 		}
 	}
-	if shown.IsRescue && !isRescue(t) { // other nodes may be restarting at this moment
+	if wasRescue && !isRescue(t) { // other etcd members may be restarting at this moment
 		return nil, errors.New("a component has recovered since the preview, so nothing was changed")
 	}
 	return r.Journal.Lock(e.ID)
