@@ -37,3 +37,26 @@ func TestWorkers(t *testing.T) {
 	}
 	must(t, lab.Workstation.Run(ctx, "kubectl rollout status deployment web --timeout=1m"))
 }
+
+// TestCertificatesOfWorkers lets the certificates of all kubelets expire at once, as after a long power cut.
+func TestCertificatesOfWorkers(t *testing.T) {
+	long(t)
+	ctx, lab := t.Context(), up(t, kubeadm.Options{Nodes: 1, Workers: *brokenWorkers, Kubernetes: build.Default.Line()})
+	const current = "pem=$(realpath /var/lib/kubelet/pki/kubelet-client-current.pem)\n"
+	for _, m := range lab.Workers {
+		must(t, m.Run(ctx, current+"openssl x509 -x509toreq -in $pem -key $pem -copy_extensions copy >/shared/kubelet.csr"))
+		must(t, lab.Nodes[0].Run(ctx, `cd /etc/kubernetes/pki
+			openssl x509 -req -CA ca.crt -CAkey ca.key -set_serial $RANDOM -days 0 -copy_extensions copy -in /shared/kubelet.csr >/shared/expired.crt`))
+		must(t, m.Run(ctx, current+`systemctl stop kubelet
+			key=$(openssl pkey -in $pem)
+			cat /shared/expired.crt - <<<"$key" >$pem
+			sleep 2
+			systemctl start kubelet || true`))
+	}
+	must(t, lab.Workstation.Run(ctx, "kubectl wait nodes -l '!node-role.kubernetes.io/control-plane' --for=condition=Ready=Unknown --timeout=2m"))
+	must(t, lab.Workstation.Await(ctx, "ktriage doctor --ssh --window=1s | grep -o 'ktriage fix --problem.*' >plan"))
+	if out := typed(t, lab.Workstation, "$(head -1 plan) --yes", 0, "FIXED"); !strings.Contains(out, "1/1") {
+		t.Errorf("want one step for all workers:\n%s", out)
+	}
+	must(t, lab.Workstation.Run(ctx, "kubectl wait nodes --all --for=condition=Ready --timeout=10s"))
+}
