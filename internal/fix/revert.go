@@ -185,7 +185,7 @@ func (x *Fixer) revert(ctx context.Context, r run.Revert) error {
 	// The command names the workers first.
 	slices.SortStableFunc(hosts, func(a, b string) int { return slices.Index(x.hosts, a) - slices.Index(x.hosts, b) })
 	x.hosts = hosts
-	remote := remoteedit.Command{Name: "fix revert", Edit: []string{"--" + edit.SentEditFlag + "=" + string(sent)}}
+	remote := remoteedit.Command{Name: "fix revert", Edit: []string{"--" + edit.SentEditFlag + "=" + string(sent)}, MayRunTogether: x.mayRunTogether(&file)}
 	return x.onNodes(ctx, remote, nil, func(ctx context.Context) error { return x.editFile(ctx, &file) })
 }
 
