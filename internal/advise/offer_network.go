@@ -1,16 +1,14 @@
 package advise
 
 import (
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
+	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // offerInstalledNetwork replaces the repair of a node's CNI configuration if the cluster still has that plugin. The file is
@@ -51,13 +49,14 @@ func (o offer) withInstalledNetwork(f checks.Finding, daemonSets addon.Directory
 	})
 }
 
-// tokenWriters are the DaemonSets that write a network plugin's token to each node, with the plugin's error for an expired one.
+// tokenWriters are the DaemonSets that write a network plugin's token to each node, with the class of the plugin's
+// error for an expired one.
 var tokenWriters = []struct {
-	names   []string
-	refusal func() *regexp.Regexp
+	names []string
+	class string
 }{
-	{[]string{"calico-node", "canal"}, lazyregexp.New(`connection is unauthorized: Unauthorized`)},
-	{[]string{"multus", "multus-ds"}, lazyregexp.New(`Multus.* pod: Unauthorized`)},
+	{names: []string{"calico-node", "canal"}, class: "calico-token"},
+	{names: []string{"multus", "multus-ds"}, class: "multus-token"},
 }
 
 // offerNewNetworkToken repairs a network plugin's expired token. Its DaemonSet writes a new one when it starts.
@@ -70,9 +69,8 @@ func (r Run) offerNewNetworkToken(f checks.Finding, o offer) offer {
 
 func (o offer) withNewNetworkToken(f checks.Finding, daemonSets addon.Directory) offer {
 	for _, writer := range tokenWriters {
-		hasError := slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return writer.refusal().MatchString(q.Text) })
 		namespace, name, isInstalled := strings.Cut(daemonSets.Named(writer.names), "/")
-		if !hasError || !isInstalled {
+		if !isInstalled || !repair.Quotes(f, writer.class) {
 			continue
 		}
 		return only([]checks.Remedy{{

@@ -32,8 +32,7 @@ func (p faultyPod) batchAudit() checks.Remedy {
 // ReadOnlyAuditLog returns the repair for an API server that cannot create its audit log on a read-only mount.
 // It returns nil for any other finding.
 func ReadOnlyAuditLog(s *collectors.Snapshot, f checks.Finding, of Subject) []checks.Remedy {
-	// Source: ensureLogFile in k8s.io/apiserver, pkg/server/options/audit.go.
-	if !quotes(f, "ensureLogFile: ") || !quotes(f, "read-only file system") {
+	if !Quotes(f, "read-only-audit-log") {
 		return nil
 	}
 	p, found := find(pods(s), of)

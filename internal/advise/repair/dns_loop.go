@@ -17,7 +17,7 @@ import (
 // ForwardingLoop returns the repairs for a CoreDNS that forwards to itself because its node's resolv.conf has a loopback address.
 // It returns nil for any other finding, and if none of the views has seen such a file.
 func ForwardingLoop(f checks.Finding, views []*collectors.Snapshot) []checks.Remedy {
-	if !slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return strings.Contains(q.Text, "plugin/loop:") }) {
+	if !Quotes(f, "dns-loop") {
 		return nil
 	}
 	looping := map[string]host.Resolver{}

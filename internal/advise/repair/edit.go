@@ -2,12 +2,12 @@ package repair
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
@@ -50,7 +50,7 @@ func setFlag(name, value string) edit.Change {
 
 func removeFlag(name string) edit.Change { return edit.Change{Op: edit.RemoveFlag, Name: name} }
 
-// quotes reports whether a finding quotes a text, in any case.
-func quotes(f checks.Finding, text string) bool {
-	return slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return strings.Contains(strings.ToLower(q.Text), strings.ToLower(text)) })
+// Quotes reports whether a finding quotes a message of a class in the error catalogue.
+func Quotes(f checks.Finding, class string) bool {
+	return slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return interpret.HasClass(q.Text, class) })
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // Manifest returns the edit that repairs a finding about a static pod, if one is known. It covers the replicas that
@@ -107,7 +108,7 @@ func (p faultyPod) repair(f checks.Finding) checks.Remedy {
 
 // untab indents the flags as kubeadm does, if an editor put a tab before one.
 func (p faultyPod) untab() checks.Remedy {
-	if !strings.Contains(p.broken, "tab character") {
+	if !interpret.HasClass(p.broken, "yaml-tab") {
 		return checks.Remedy{}
 	}
 	return p.edit("replace the tabs before flags with spaces", edit.Change{Op: edit.Untab})

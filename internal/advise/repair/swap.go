@@ -6,13 +6,10 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// swapRefusal is from NewContainerManager in k8s.io/kubernetes, pkg/kubelet/cm/container_manager_linux.go.
-const swapRefusal = "running with swap on is not supported"
-
 // SwapOn returns the repairs for a kubelet that exits because its node has swap. Both survive a reboot.
 // It returns nil for any other finding, and if the node is unknown.
 func SwapOn(f checks.Finding, node string) []checks.Remedy {
-	if node == "" || !quotes(f, swapRefusal) {
+	if node == "" || !Quotes(f, "swap-on") {
 		return nil
 	}
 	tolerate := checks.Remedy{

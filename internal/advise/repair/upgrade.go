@@ -38,24 +38,22 @@ func afterUpgrade(f checks.Finding, node host.Node, files host.Files) checks.Rem
 	kubelet, _ := files.SetupOf(host.Kubelet)
 	runtime, _ := files.SetupOf(host.Runtime)
 	switch {
-	// Source: k8s.io/kubernetes, cmd/kubelet/app/server.go.
-	case quotes(f, "failed to parse kubelet flag") && kubelet.Unit == "kubelet.service":
+	case Quotes(f, "kubelet-flag") && kubelet.Unit == "kubelet.service":
 		if mayRunOnDocker(kubelet.Flags, files.Configs) {
 			return checks.Remedy{}
 		}
 		return removeKubeletFlags(cmp.Or(f.Values(condition.UnknownFlag)...), kubelet.Flags)
-	case quotes(f, "unknown service runtime.v1") && runtime.Unit == "containerd.service":
+	case Quotes(f, "cri-disabled") && runtime.Unit == "containerd.service":
 		if kubeletCgroupDriver(files) == "" { // the plugin could come up with another driver than the kubelet's
 			return checks.Remedy{}
 		}
 		return withCgroupDriver(enableCRI(runtime.Config), files)
-	// Source: k8s.io/kubernetes, pkg/kubelet/apis/config/validation/validation_linux.go.
-	case quotes(f, "kubelet is configured to not run on a host using cgroup v1"):
+	case Quotes(f, "kubelet-refuses-cgroup-v1"):
 		return checks.Remedy{
 			Title:  "let the kubelet run on cgroup v1, by setting failCgroupV1 to false; a later release will need cgroup v2",
 			Action: &edit.File{Kind: edit.KubeletConfig, Changes: []edit.Change{{Op: edit.Set, Name: "failCgroupV1", Value: "false"}}},
 		}
-	case f.Observation.Kind == condition.ProcessRestarting, quotes(f, "Pod sandbox changed"), quotes(f, "received signal; shutting down"):
+	case f.Observation.Kind == condition.ProcessRestarting, Quotes(f, "container-stopped"):
 		return matchCgroupDriver(node, runtime)
 	}
 	return checks.Remedy{}

@@ -19,6 +19,7 @@ import (
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/model/unfinished"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A sighting is all that a run saw of one etcd member, from any viewpoint.
@@ -122,17 +123,19 @@ func showsNode(view *collectors.Snapshot) bool {
 	return away == nil
 }
 
+// ofJumpHost is what package sshnode puts before an error of the login to a jump host.
+const ofJumpHost = "jump host: "
+
 // isSilence reports whether SSH failed because the machine itself did not react. The gap may be nil.
 func isSilence(gap *collectors.Gap) bool {
 	if gap == nil {
 		return false
 	}
-	says := func(text string) bool { return strings.Contains(gap.Detail, text) }
 	switch gap.Kind {
 	case collectors.GatewayError: // the jump host may only be unable to resolve the name, or not allowed to forward
-		return says("No route to host") || says("Connection timed out")
+		return interpret.HasClass(gap.Detail, "host-silent")
 	case collectors.NoRoute, collectors.NoReaction: // a banner is awaited only after something has accepted the connection
-		return !says("banner") && !says("jump host: ")
+		return !interpret.HasClass(gap.Detail, "sshd-hangs") && !strings.Contains(gap.Detail, ofJumpHost)
 	}
 	return false
 }
@@ -188,7 +191,7 @@ func (x Situation) addPeers(members *roster, view *collectors.Snapshot) {
 		s := members.add(peer.Name, "", routes.Host(peer.Addr))
 		s.answers = s.answers || peer.Failed == ""
 		s.isMissed = s.isMissed || peer.Failed != ""
-		s.hostAnswers = s.hostAnswers || strings.Contains(peer.Failed, "connection refused")
+		s.hostAnswers = s.hostAnswers || interpret.HasClass(peer.Failed, "port-closed")
 		s.isAbandoned = s.isAbandoned || s.name == ""
 	}
 }

@@ -90,6 +90,7 @@ func TestAMachineThatMayBeUpHasNotVanished(t *testing.T) {
 	}{
 		"silent on both ports":      {peerPort: timedOut, ssh: "Connection timed out", kind: collectors.NoReaction, hasVanished: true},
 		"silent behind a jump host": {peerPort: timedOut, ssh: "jump host: open failed: No route to host", kind: collectors.GatewayError, hasVanished: true},
+		"its jump host times out":   {peerPort: timedOut, ssh: "jump host: open failed: connect failed: Connection timed out", kind: collectors.GatewayError, hasVanished: true},
 		"SSH reaches no node":       {peerPort: timedOut, ssh: "Connection timed out", kind: collectors.NoReaction, reachedNone: true},
 		"the peer port refuses":     {peerPort: "connection refused", ssh: "Connection timed out", kind: collectors.NoReaction},
 		"sshd hangs":                {peerPort: timedOut, ssh: "Connection timed out during banner exchange", kind: collectors.NoReaction},

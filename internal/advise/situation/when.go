@@ -3,7 +3,6 @@ package situation
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -11,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
+	"github.com/ktriage/ktriage/internal/advise/repair"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
@@ -68,14 +68,10 @@ func serversHaveRoom(findings []checks.Finding) (hasRoom, known bool) {
 // ownCertExpired reports whether the errors of a finding are about an expired certificate of the client, if they show that.
 // A server answers such a certificate with the TLS alert certificate_expired (crypto/tls, processCertsFromClient).
 func ownCertExpired(f checks.Finding) (expired, known bool) {
-	quotes := func(text string) bool {
-		return slices.ContainsFunc(f.Quotes, func(q checks.Quote) bool { return strings.Contains(q.Text, text) })
-	}
-	if quotes("remote error: tls: expired certificate") {
+	if repair.Quotes(f, "own-cert-expired") {
 		return true, true
 	}
-	rejectsServer := quotes("x509: certificate signed by unknown authority") || quotes("x509: certificate is valid for")
-	return false, rejectsServer && !quotes("expired")
+	return false, repair.Quotes(f, "peer-cert-refused") && !repair.Quotes(f, "expired")
 }
 
 // schedulerIsIdle reports whether a finding is about the scheduler, and pods wait for it without a scheduling attempt.

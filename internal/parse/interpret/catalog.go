@@ -154,6 +154,7 @@ type Entry struct {
 	settings                               []string
 	flags                                  []Flag
 	match, with, not, alone, find, cleared []*pattern
+	variants                               []variant
 }
 
 // A Wording is a run of an entry's alternatives, with the upstream files that write them.

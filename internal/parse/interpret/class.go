@@ -1,5 +1,13 @@
 package interpret
 
+import "slices"
+
+// A variant is a further class for some of an entry's messages.
+type variant struct {
+	class   string
+	pattern *pattern
+}
+
 // Classes returns the exit classes of all entries that match a line, unless it is benign.
 func (s *Scanner) Classes(text string) (classes []string) {
 	s.match("", text)
@@ -21,10 +29,17 @@ func Classify[T ~string](message string, classes ...T) (T, map[string]string) {
 	s.match("", message)
 	for _, class := range classes {
 		for _, m := range s.matches {
-			if m.class == string(class) {
+			isVariant := func(v variant) bool { return v.class == string(class) && v.pattern.index(string(s.lower)) != nil }
+			if m.class == string(class) || slices.ContainsFunc(m.Entry.variants, isVariant) {
 				return class, m.Entities
 			}
 		}
 	}
 	return "", nil
+}
+
+// HasClass reports whether an error message has a class.
+func HasClass(message, class string) bool {
+	found, _ := Classify(message, class)
+	return found != ""
 }

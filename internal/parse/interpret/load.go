@@ -142,6 +142,9 @@ func (e *Entry) set(key, value string) (err error) {
 		e.Condition = condition.Kind(value)
 	case "class":
 		e.Class = value
+	case "variant":
+		class, expr, _ := strings.Cut(value, " ")
+		e.variants = append(e.variants, variant{class: class, pattern: &pattern{source: expr}})
 	case "yields":
 		e.Yields = value
 	case "as":
