@@ -39,105 +39,119 @@ func CertaintyOf(c diagnose.Confidence) Certainty {
 // A Choice is what the steps of a problem are chosen from.
 type Choice struct {
 	Certainty Certainty
-	Options   []advice.Step // in order of preference
-	Verify    advice.Step   // may be zero; an option with that role takes its place
+	Options   []Repair    // in order of preference
+	Verify    advice.Step // may be zero; an option with that role takes its place
 	// Urgent says that work has stopped. A repair that can be pasted and undone then comes before one that is made by hand.
 	Urgent bool
 	// Seen, if set, reports whether a look would only show what the run saw.
 	Seen func(advice.Step) bool
 }
 
-// Steps returns what to do, in order.
-func (c Choice) Steps() []advice.Step {
-	looks, repairs, end := c.sort()
+// Chosen returns what to do, in order.
+func (c Choice) Chosen() []Repair {
+	looks, repairs, verify := c.sort()
 	if len(repairs) == 0 {
 		return first(looks, MostSteps)
 	}
-	if i := slices.IndexFunc(repairs, isQuick); c.Urgent && c.Certainty >= Likely && i > 0 && !advice.StartsWithCommand(repairs[0]) {
-		return slices.Concat(repairs[i], alternative(repairs[0]), end)
+	best, step := repairs[:1], repairs[0].First()
+	isCauseKnown, isLocated := c.Certainty >= Likely, c.Certainty == Located
+	if quick := slices.IndexFunc(repairs, isQuick); c.Urgent && isCauseKnown && quick > 0 && !step.CanBePasted() {
+		return slices.Concat(either(repairs[quick], repairs[0]), verify)
 	}
-	best := repairs[0]
-	// If the best repair has a condition, the second is for the case that it does not hold.
-	hasOtherCondition := func(repair []advice.Step) bool { return !slices.Equal(repair[0].Needs, best[0].Needs) }
-	if i := slices.IndexFunc(repairs, hasOtherCondition); best[0].Conditional() && i > 1 {
-		repairs[1], repairs[i] = repairs[i], repairs[1]
+	if len(repairs) > 1 && c.needsBoth(repairs[0], runnerUp(repairs), looks) {
+		return slices.Concat(either(repairs[0], runnerUp(repairs)), verify)
 	}
-	decided := !slices.ContainsFunc(best, advice.Step.NeedsDecision)
-	switch located := c.Certainty == Located; {
-	case len(repairs) > 1 && best[0].Line.Text == "" && !best[0].Line.Effect.LosesData() && repairs[1][0].Line.Effect.LosesData():
-		return slices.Concat(best, alternative(repairs[1]), end) // only a person can try the gentler repair
-	case c.Certainty >= Likely && len(repairs) > 1 && !advice.StartsWithCommand(best) && isSecondChoice(repairs[1][0]):
-		return slices.Concat(best, alternative(repairs[1]), end)
-	case c.Certainty >= Likely && edit.RevertOf(best[0].Action) != nil: // it shows its diff, and asks
-		if len(repairs) > 1 && keepsChange(repairs[1][0], best[0]) {
-			return slices.Concat(best, alternative(repairs[1]), end)
-		}
-		return slices.Concat(best, end)
-	case edit.RevertOf(best[0].Action) != nil:
-		return slices.Concat(first(looks, 1), best, end)
-	case c.Certainty >= Likely && len(repairs) > 1 && (raisesEtcdQuota(best) || raisesEtcdQuota(repairs[1])):
-		return slices.Concat(best, alternative(repairs[1]), end)
-	case c.Certainty >= Likely && len(repairs) > 1 && isRiskyChoice(best) && isRiskyChoice(repairs[1]):
-		return slices.Concat(best, alternative(repairs[1]), end)
-	case located && (decided || len(best) > 1 && len(best[0].Line.Blanks) == 0): // a look would fill in the blanks
-		return slices.Concat(best, end)
-	case located && len(repairs) > 1 && !isByHand(repairs[1][0], best[0]) && (len(looks) == 0 || best[0].Conditional() && repairs[1][0].Conditional()):
-		return slices.Concat(best, alternative(repairs[1]), end)
-	case located, c.Certainty == Likely && (decided || len(looks) < 2):
-		return slices.Concat(first(looks, 1), best, end)
-	case c.Certainty == Symptom && len(looks) >= MostSteps:
+	isRevert := edit.RevertOf(step.Action) != nil // it shows its diff, and asks
+	switch {
+	case isCauseKnown && isRevert, isLocated && needsNoLook(repairs[0]):
+		return slices.Concat(best, verify)
+	case isRevert, isLocated, isCauseKnown && (!repairs[0].Has(advice.Step.NeedsDecision) || len(looks) < 2):
+		return slices.Concat(first(looks, 1), best, verify)
+	case !isCauseKnown && len(looks) >= MostSteps:
 		return first(looks, MostSteps)
 	}
 	return slices.Concat(first(looks, MostSteps-1), best)
 }
 
-// sort separates the useful looks, the repairs with their parts, and the verification.
-func (c Choice) sort() (looks []advice.Step, repairs [][]advice.Step, end []advice.Step) {
-	verify := c.Verify
-	for _, s := range c.Options {
-		switch i := slices.IndexFunc(looks, func(x advice.Step) bool { return subjectOf(x) == subjectOf(s) }); {
-		case s.Then && len(repairs) > 0:
-			repairs[len(repairs)-1] = append(repairs[len(repairs)-1], s)
-		case s.Role == checks.Repair:
-			repairs = append(repairs, []advice.Step{s})
+// runnerUp returns the second of several repairs. If the best has a condition, it is one for the case that this does not hold.
+func runnerUp(repairs []Repair) Repair {
+	best := repairs[0].First()
+	i := slices.IndexFunc(repairs, func(r Repair) bool { return !slices.Equal(r.First().Needs, best.Needs) })
+	if i > 0 && best.Conditional() {
+		return repairs[i]
+	}
+	return repairs[1]
+}
+
+// needsBoth reports whether the operator has to see the second repair beside the best.
+func (c Choice) needsBoth(best, second Repair, looks []Repair) bool {
+	a, b := best.First(), second.First()
+	isGentlerByHand := a.Line.Text == "" && !a.Line.Effect.LosesData() && b.Line.Effect.LosesData()
+	switch {
+	case isGentlerByHand: // only a person can try it
+		return true
+	case c.Certainty == Symptom:
+		return false
+	case !a.CanBePasted() && isSecondChoice(b):
+		return true
+	case edit.RevertOf(a.Action) != nil:
+		return keepsChange(b, a)
+	case raisesEtcdQuota(a), raisesEtcdQuota(b), isRiskyChoice(a) && isRiskyChoice(b):
+		return true
+	case c.Certainty != Located, needsNoLook(best), isByHand(b, a):
+		return false
+	}
+	return len(looks) == 0 || (a.Conditional() && b.Conditional())
+}
+
+// needsNoLook reports whether a repair needs no decision, or has several steps and no blank that a look would fill in.
+func needsNoLook(r Repair) bool {
+	return !r.Has(advice.Step.NeedsDecision) || (len(r.Steps) > 1 && len(r.First().Line.Blanks) == 0)
+}
+
+// sort separates the useful looks, the repairs and the verification.
+func (c Choice) sort() (looks, repairs, verify []Repair) {
+	verification := c.Verify
+	for _, r := range c.Options {
+		s := r.First()
+		switch i := slices.IndexFunc(looks, func(look Repair) bool { return subjectOf(look.First()) == subjectOf(s) }); {
+		case r.IsChange():
+			repairs = append(repairs, r)
 		case s.Role == checks.Verify:
-			verify = s
+			verification = s
 		case i < 0:
-			looks = append(looks, s)
-		case s.Line.Status && !looks[i].Line.Status:
-			looks[i] = s
+			looks = append(looks, r)
+		case s.Line.Status && !looks[i].First().Line.Status:
+			looks[i] = r
 		}
 	}
-	if verify.Line.Text != "" {
-		end = []advice.Step{verify}
+	if verification.Line.Text != "" {
+		verify = alone(verification)
 	}
 	if len(repairs) > 0 && c.Certainty != Symptom {
-		looks = slices.DeleteFunc(looks, func(look advice.Step) bool { return opens(repairs[0][0], look) || listsAllWarnings(look) })
+		looks = slices.DeleteFunc(looks, func(look Repair) bool {
+			return opens(repairs[0].First(), look.First()) || listsAllWarnings(look.First())
+		})
 	}
-	if c.Seen == nil {
-		return looks, repairs, end
+	isSeen := func(look Repair) bool { return c.Seen != nil && c.Seen(look.First()) }
+	if useful := slices.DeleteFunc(slices.Clone(looks), isSeen); len(useful)+len(repairs) > 0 {
+		return useful, repairs, verify
 	}
-	if useful := slices.DeleteFunc(slices.Clone(looks), c.Seen); len(useful)+len(repairs) > 0 {
-		return useful, repairs, end
-	}
-	return first(looks, 1), repairs, end
+	return first(looks, 1), repairs, verify
 }
 
-// isQuick reports whether a repair is one command that ktriage fix undo takes back, and that may come first.
-func isQuick(repair []advice.Step) bool {
-	head := repair[0]
-	return advice.StartsWithCommand(repair) && head.Cost.Undo == effect.Journal && head.Risk != checks.Dangerous && !isSecondChoice(head)
+// isQuick reports whether a repair begins with a command that ktriage fix undo takes back, and that may come first.
+func isQuick(r Repair) bool {
+	s := r.First()
+	return s.CanBePasted() && s.Cost.Undo == effect.Journal && !isDangerous(s) && !isSecondChoice(s)
 }
 
-// isRiskyChoice reports whether a repair is a dangerous command that is right only if its condition holds.
-// The operator has to see the other choice beside it.
-func isRiskyChoice(repair []advice.Step) bool {
-	return repair[0].Risk == checks.Dangerous && repair[0].Conditional() && advice.StartsWithCommand(repair)
-}
+// isRiskyChoice reports whether a step is a dangerous command that is right only if its condition holds.
+func isRiskyChoice(s advice.Step) bool { return isDangerous(s) && s.Conditional() && s.CanBePasted() }
 
-// raisesEtcdQuota reports whether a repair makes room in etcd without a deletion. Only the operator can choose between the two.
-func raisesEtcdQuota(repair []advice.Step) bool {
-	file, isFile := repair[0].Action.(*edit.File)
+// raisesEtcdQuota reports whether a step makes room in etcd without a deletion. Only the operator can choose between the two.
+func raisesEtcdQuota(s advice.Step) bool {
+	file, isFile := s.Action.(*edit.File)
 	setsQuota := func(c edit.Change) bool { return c.Op == edit.SetFlag && c.Name == "quota-backend-bytes" }
 	return isFile && slices.ContainsFunc(file.Changes, setsQuota)
 }
@@ -148,9 +162,9 @@ func keepsChange(repair, revert advice.Step) bool {
 	return editsFile && repair.Action == nil && repair.Risk != checks.Dangerous && !repair.Line.Editor
 }
 
-func alternative(repair []advice.Step) []advice.Step {
-	repair[0].Alternative = true
-	return repair
+func either(r, alternative Repair) []Repair {
+	alternative.IsAlternative = true
+	return []Repair{r, alternative}
 }
 
 // isByHand reports whether a repair opens, in an editor, the manifest that ktriage fix would change in another.
@@ -171,7 +185,7 @@ func listsAllWarnings(look advice.Step) bool {
 	return k.Verb == command.Get && k.Object == command.Object{Resource: "events"} && k.FieldSelector == "type=Warning"
 }
 
-// subject names what a look shows, so that two ways to read one log count once.
+// subjectOf names what a look shows, so that two ways to read one log count once.
 func subjectOf(s advice.Step) string { return cmp.Or(s.Line.Log, s.Line.Text, s.What) }
 
-func first(steps []advice.Step, n int) []advice.Step { return slices.Clip(steps[:min(n, len(steps))]) }
+func first(looks []Repair, n int) []Repair { return slices.Clip(looks[:min(n, len(looks))]) }

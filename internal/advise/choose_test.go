@@ -57,11 +57,13 @@ func TestChoose(t *testing.T) {
 		{Symptom, "seen", "seen"},
 	} {
 		c := Choice{Certainty: tc.certainty, Verify: step("verify"), Seen: func(s advice.Step) bool { return s.What == "seen" }}
+		var options []advice.Step
 		for name := range strings.FieldsSeq(tc.given) {
-			c.Options = append(c.Options, step(name))
+			options = append(options, step(name))
 		}
+		c.Options = advice.Group(options)
 		var got []string
-		for _, s := range c.Steps() {
+		for _, s := range advice.Flatten(c.Chosen()) {
 			if s.Alternative {
 				got = append(got, "or")
 			}
@@ -89,7 +91,7 @@ func TestARepairToPasteComesFirstInAnOutage(t *testing.T) {
 		{true, []advice.Step{editor, lasting}, "editor"},
 		{true, []advice.Step{lasting, quick}, "lasting"},
 	} {
-		if got := (Choice{Certainty: Located, Options: tc.options, Urgent: tc.urgent}).Steps()[0].What; got != tc.want {
+		if got := (Choice{Certainty: Located, Options: advice.Group(tc.options), Urgent: tc.urgent}).Chosen()[0].First().What; got != tc.want {
 			t.Errorf("urgent %t, %d options: got %q first, want %q", tc.urgent, len(tc.options), got, tc.want)
 		}
 	}

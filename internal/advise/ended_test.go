@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
@@ -21,9 +22,8 @@ func TestWithheldStepsAreOnThePageThatTheReportNames(t *testing.T) {
 			Symptoms:  []diagnose.Symptom{{Finding: checks.Finding{Check: "the-effect", Status: checks.Warning}}},
 		}
 		problem.Root.Observation.Course.Phase = condition.PhaseEnded
-		p := planner{problem: problem}
-		p.subject.Finding = findingToRepair(problem)
-		got := p.rejectDangerous(newRanking([]advice.Step{{Role: checks.Repair, Risk: checks.Dangerous}}, nil))
+		dangerous := alone(advice.Step{Role: checks.Repair, Risk: checks.Dangerous})
+		got := newCase(emptyRun(t), problem).weigh(dangerous, situation.Refusals{}).withheld[0]
 		if want := "(ktriage explain " + page + " has them)"; !strings.HasSuffix(got, want) {
 			t.Errorf("%s: got %q, want it to end with %q", cause, got, want)
 		}

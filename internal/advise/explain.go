@@ -31,7 +31,11 @@ type Candidate struct {
 // advantages says of each basis why its repair ranks above those with a weaker one.
 // Each clause follows "another repair".
 var advantages = map[advice.Basis]string{
-	advice.OfCheck:           "may undo the change that has made the credential wrong",
+	advice.OfCheck:           "ends the cause",
+	advice.UsualValue:        "corrects the setting that the error points to",
+	advice.FaultInConfig:     "corrects the fault in the component's configuration file",
+	advice.TightenedRule:     "loosens the rule that was changed",
+	advice.TracedObject:      "takes back the change of the object",
 	advice.EditedService:     "takes back the edit after which the service failed",
 	advice.FaultyCredential:  "replaces the faulty credential",
 	advice.MissingSigningKey: "makes the API server accept the tokens in use",
@@ -43,50 +47,53 @@ var advantages = map[advice.Basis]string{
 	advice.LinkedChange:      "takes back a change that is linked to the problem",
 }
 
-// explain lists the repairs of a ranking in its order, and then the rejected ones. chosen are the steps of the plan.
-func (p planner) explain(r *ranking, chosen []advice.Step) []Candidate {
-	var all []Candidate
-	add := func(s advice.Step, outcome Outcome, reason string) {
-		isListed := slices.ContainsFunc(all, func(c Candidate) bool { return c.Step.IsSameAs(s) })
-		if !isRepair(s) || s.Then || isListed {
-			return
+// explain lists the repairs of a contest in its order, and then the rejected ones.
+func (k contest) explain(chosen ranking) (all []Candidate) {
+	add := func(s advice.Step, g advice.Grounds, outcome Outcome, reason string) {
+		isListed := slices.ContainsFunc(all, func(c Candidate) bool {
+			wouldContradict := outcome == Rejected && c.Outcome != Rejected && c.Step.What == s.What
+			return wouldContradict || c.Step.IsSameAs(s)
+		})
+		if isRepair(s) && !isListed {
+			all = append(all, Candidate{Step: s, Evidence: k.evidenceFor(g), Outcome: outcome, Reason: reason})
 		}
-		all = append(all, Candidate{Step: s, Evidence: p.evidenceFor(s), Outcome: outcome, Reason: reason})
 	}
-	for _, s := range r.steps {
-		if slices.ContainsFunc(chosen, s.IsSameAs) {
-			add(s, Chosen, "")
+	for _, r := range k.ranked {
+		if chosen.has(r.First().IsSameAs) {
+			add(r.First(), r.Grounds, Chosen, "")
 		} else {
-			add(s, Outranked, whyOutranked(s, chosen))
+			add(r.First(), r.Grounds, Outranked, whyOutranked(r, chosen.leader()))
 		}
 	}
-	for _, rejection := range r.rejected {
-		add(rejection.Step, Rejected, rejection.Reason)
+	for _, r := range k.rejected {
+		add(r.Step, r.Grounds, Rejected, r.Reason)
 	}
 	return all
 }
 
-// evidenceFor says why a step was proposed. The subject itself is the evidence for the steps of its check.
-func (p planner) evidenceFor(s advice.Step) string {
-	if s.Grounds.Evidence != "" {
-		return s.Grounds.Evidence
+// evidenceFor says why a repair was proposed. The subject itself is the evidence for the repairs of its check.
+func (c Case) evidenceFor(g advice.Grounds) string {
+	if g.Evidence != "" {
+		return g.Evidence
 	}
-	if d, found := p.run.Drifts.ReportedBy(p.subject.Finding); found {
+	if d, found := c.run.Drifts.ReportedBy(c.subject.Finding); found {
 		return d.String() + ", and the diagnosis blames that"
 	}
-	return "the check " + string(p.subject.Finding.Check) + " offers it"
+	return "the check " + string(c.subject.Finding.Check) + " offers it"
 }
 
-// whyOutranked says why a repair that nothing speaks against is not among the chosen steps.
-func whyOutranked(s advice.Step, chosen []advice.Step) string {
-	i := slices.IndexFunc(chosen, isRepair)
-	if i < 0 {
+// whyOutranked says why a repair that nothing speaks against is not chosen. The winner is empty if no repair is.
+func whyOutranked(r, winner Repair) string {
+	switch best := winner.First(); {
+	case winner.IsEmpty():
 		return "the cause is not known, so read-only steps come first"
-	}
-	switch winner := chosen[i]; {
-	case winner.Grounds.Basis > s.Grounds.Basis:
+	case r.Grounds.IsSecondary && isOfCredential(r.Grounds):
+		return "another repair may undo the change that has made the credential wrong"
+	case r.Grounds.IsSecondary:
+		return "another repair makes the workload comply with the changed rule"
+	case winner.Grounds.Basis > r.Grounds.Basis:
 		return "another repair " + advantages[winner.Grounds.Basis]
-	case winner.Cost.Undo == effect.Journal && winner.CanBePasted() && !s.CanBePasted():
+	case best.Cost.Undo == effect.Journal && best.CanBePasted() && !r.First().CanBePasted():
 		return "it has no ready command, and another repair has one that can be undone"
 	}
 	return "another repair comes before it in their order of preference"

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge"
@@ -144,8 +145,8 @@ func TestEachBasisThatCanOutrankARepairSaysWhy(t *testing.T) {
 
 func TestTheRepairOfACredentialIsRankedByWhatTheFindingIsAbout(t *testing.T) {
 	restart := checks.Remedy{Title: "restart", Risk: checks.Disruptive}
-	revert := checks.Remedy{Title: "revert", Action: &edit.File{}, Risk: checks.Disruptive}
-	reissue := checks.Remedy{Title: "reissue", Action: &edit.File{}, Risk: checks.Disruptive}
+	revert := checks.Remedy{Title: "revert", Action: &edit.File{Kind: edit.Manifest, Name: "etcd", Changes: []edit.Change{{Op: edit.RemoveFlag, Name: "ca"}}}, Risk: checks.Disruptive}
+	reissue := checks.Remedy{Title: "reissue", Action: &edit.File{Kind: edit.Credentials}, Risk: checks.Disruptive}
 	for name, tt := range map[string]struct {
 		own         checks.Remedy
 		observed    condition.Kind
@@ -157,16 +158,16 @@ func TestTheRepairOfACredentialIsRankedByWhatTheFindingIsAbout(t *testing.T) {
 		"changed setting": {own: revert, observed: condition.CertUntrusted, want: []string{"revert", "reissue"}},
 		"named file":      {own: revert, isAboutFile: true, want: []string{"reissue"}},
 	} {
-		var ps proposals
-		ps.add(advice.Grounds{}, tt.own)
 		root := checks.Finding{Observation: condition.Observation{Kind: tt.observed}}
-		ps.addCredentialRepair(advice.Grounds{Basis: advice.FaultyCredential}, root, tt.isAboutFile, reissue)
+		c := newCase(emptyRun(t), diagnose.Problem{Root: root})
+		repairs := c.credentialRepair(advice.Grounds{Basis: advice.FaultyCredential}, tt.isAboutFile, reissue)
+		k := c.weigh(append(c.propose(advice.Grounds{}, tt.own), repairs...), situation.Refusals{})
 		var got []string
-		for _, r := range ps.remedies() {
-			got = append(got, r.Title)
+		for _, r := range k.ranked {
+			got = append(got, r.First().What)
 		}
-		if !cmp.Equal(got, tt.want) || len(got)+len(ps.rejected) != 2 {
-			t.Errorf("%s: got %q and %d rejections, want %q", name, got, len(ps.rejected), tt.want)
+		if !cmp.Equal(got, tt.want) || len(got)+len(k.rejected) != 2 {
+			t.Errorf("%s: got %q and %d rejections, want %q", name, got, len(k.rejected), tt.want)
 		}
 	}
 }

@@ -29,11 +29,7 @@ func TestNoRepairPicksOneOfTwoEqualSuspects(t *testing.T) {
 		step.Line.Fixes = []command.Fix{{Route: command.OverSSH("cp-1")}}
 		return []advice.Step{step}
 	}
-	withoutGuess := func(steps []advice.Step) []advice.Step {
-		r := newRanking(steps, nil)
-		newPlanner(Run{Snapshot: snapshot}, p).rejectGuess(r)
-		return r.steps
-	}
+	withoutGuess := func(steps []advice.Step) []advice.Step { return weighed(newCase(Run{Snapshot: snapshot}, p), steps...) }
 
 	got := withoutGuess(reverting("--runtime-config=a"))
 	if len(got) != 1 || got[0].Role != checks.Inspect || got[0].Line.Text != "ktriage fix revert --ssh=cp-1" {
@@ -42,7 +38,7 @@ func TestNoRepairPicksOneOfTwoEqualSuspects(t *testing.T) {
 	if !strings.Contains(got[0].What, "--runtime-config and --feature-gates") {
 		t.Errorf("got %q, want both settings", got[0].What)
 	}
-	if got := withoutGuess(reverting("--runtime-config=a", "--feature-gates=b")); !advice.StartsWithCommand(got) {
+	if got := withoutGuess(reverting("--runtime-config=a", "--feature-gates=b")); !ranking(advice.Group(got)).hasCommand() {
 		t.Errorf("got %+v, want the repair that covers both", got)
 	}
 }

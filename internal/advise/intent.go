@@ -13,22 +13,18 @@ import (
 )
 
 // withIntentDecided removes the question whether a change was made on purpose, if the diagnosis shows that it cannot stay.
-// steps are the subject's own. The revert of any other change keeps its question.
-func (p planner) withIntentDecided(steps []advice.Step) []advice.Step {
-	change, effects, status := p.subject.Finding, p.problem.Findings(), p.problem.Status()
+// repairs are those of the subject's check. The revert of any other change keeps its question.
+func (c Case) withIntentDecided(repairs []Repair) []Repair {
+	change, effects, status := c.subject.Finding, c.problem.Findings(), c.problem.Status()
 	// A change without a rival is only a likely cause if its earlier value is assumed, as from a default.
-	isOnlySuspect := p.problem.Confidence == diagnose.Likely && len(p.problem.Candidates) == 0 && p.isPresent()
+	isOnlySuspect := c.problem.Confidence == diagnose.Likely && len(c.problem.Candidates) == 0 && c.isPresent()
 	switch {
-	case p.subject.IsConfirmed && cannotStay(change, effects, status):
-	case (p.subject.IsConfirmed || isOnlySuspect) && status == checks.Critical && isNamedByError(change, effects):
+	case c.subject.IsConfirmed && cannotStay(change, effects, status):
+	case (c.subject.IsConfirmed || isOnlySuspect) && status == checks.Critical && isNamedByError(change, effects):
 	default:
-		return steps
+		return repairs
 	}
-	var decided []advice.Step
-	for _, s := range steps {
-		decided = append(decided, s.Given(effect.When.AsksIntent))
-	}
-	return decided
+	return withEachStep(repairs, func(s advice.Step, _ advice.Grounds) advice.Step { return s.Given(effect.When.AsksIntent) })
 }
 
 // cannotStay reports whether a change has stopped its own program, or has caused an outage by taking away what a function needs.

@@ -48,7 +48,7 @@ func TestAChangeThatCannotStayIsRevertedWithoutAQuestion(t *testing.T) {
 		}
 		revert := checks.Remedy{Title: "revert it", Risk: checks.Disruptive, When: effect.SettingByMistake, Unless: "it holds data"}
 		step, _ := advice.Build(command.Place{}, revert)
-		got := newPlanner(emptyRun(t, change, tt.effect), problem).withIntentDecided([]advice.Step{step})
+		got := newCase(emptyRun(t, change, tt.effect), problem).withIntentDecided(alone(step))[0].Steps
 		if got[0].Title() != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got[0].Title(), tt.want)
 		}
@@ -80,7 +80,7 @@ func TestALikelyChangeIsRevertedWithoutAQuestionIfAnErrorNamesIt(t *testing.T) {
 		failure.Quotes = []checks.Quote{{Text: tt.quote}}
 		problem := diagnose.Problem{Root: change, Symptoms: []diagnose.Symptom{{Finding: failure}}, Confidence: diagnose.Likely, Candidates: tt.rivals}
 		step, _ := advice.Build(command.Place{}, checks.Remedy{Title: "revert it", Risk: checks.Disruptive, When: effect.SettingByMistake})
-		got := newPlanner(emptyRun(t, change, failure), problem).withIntentDecided([]advice.Step{step})
+		got := newCase(emptyRun(t, change, failure), problem).withIntentDecided(alone(step))[0].Steps
 		if (len(got[0].Needs) == 0) != tt.isDecided {
 			t.Errorf("%s: got %q", name, got[0].Title())
 		}

@@ -15,76 +15,61 @@ import (
 
 // withLastingRepairs replaces each repair that an owner would revert with two: the change of the source, and the edit after
 // a pause of the owner. The source comes first, except in an outage. If no pause would hold, the second is the edit alone.
-func (p planner) withLastingRepairs(steps, options []advice.Step) []advice.Step {
-	if !slices.ContainsFunc(steps, p.needsSource) {
-		return steps
+func (c Case) withLastingRepairs(chosen ranking, options []advice.Step) []Repair {
+	if !chosen.has(c.needsSource) {
+		return chosen
 	}
-	before, repairs, after := splitRepairs(steps)
-	var choices [][]advice.Step
-	for _, repair := range repairs {
-		if !slices.ContainsFunc(repair, p.needsSource) {
-			choices = append(choices, repair)
-			continue
-		}
-		removal, isRemoval := p.removalInPlaceOf(repair[0], options)
-		source, place := p.atSource(repair), len(choices)
-		if isRemoval { // it also comes before the step that restores the backend by hand
-			source, place = p.atSource([]advice.Step{removal}), 0
-		}
-		inCluster, isPaused := p.withPauses(repair)
-		if isPaused && p.isOutage() {
-			choices = slices.Insert(choices, place, inCluster, source)
-		} else {
-			choices = append(slices.Insert(choices, place, source), inCluster)
-		}
-	}
-	for i, choice := range choices {
-		choice[0].Alternative = i > 0
-	}
-	return slices.Concat(before, slices.Concat(choices...), after)
-}
-
-// splitRepairs returns the repairs among some steps, and the other steps before and after the first.
-func splitRepairs(steps []advice.Step) (before []advice.Step, repairs [][]advice.Step, after []advice.Step) {
-	for _, s := range steps {
-		switch last := len(repairs) - 1; {
-		case s.Then && last >= 0:
-			repairs[last] = append(repairs[last], s)
-		case isRepair(s):
-			repairs = append(repairs, []advice.Step{s})
-		case last < 0:
-			before = append(before, s)
+	var before, choices, after []Repair
+	for _, r := range chosen {
+		switch {
+		case !r.IsChange() && len(choices) == 0:
+			before = append(before, r)
+		case !r.IsChange():
+			after = append(after, r)
+		case !r.Has(c.needsSource):
+			choices = append(choices, r)
 		default:
-			after = append(after, s)
+			source, place := c.atSource(r), len(choices)
+			if removal, isRemoval := c.removalInPlaceOf(r.First(), options); isRemoval {
+				source, place = c.atSource(advice.NewRepair(r.Grounds, removal)), 0 // also before restoring the backend by hand
+			}
+			if inCluster, isPaused := c.withPauses(r); isPaused && c.isOutage() {
+				choices = slices.Insert(choices, place, inCluster, source)
+			} else {
+				choices = append(slices.Insert(choices, place, source), inCluster)
+			}
 		}
 	}
-	return before, repairs, after
+	for i := range choices {
+		choices[i].IsAlternative = i > 0
+	}
+	return slices.Concat(before, choices, after)
 }
 
-func (p planner) needsSource(s advice.Step) bool {
-	_, chain := p.ownersOf(s)
+func (c Case) needsSource(s advice.Step) bool {
+	_, chain := c.ownersOf(s)
 	return chain.NeedsSource()
 }
 
 // isOutage reports whether the problem is critical, and stops a function of the cluster.
-func (p planner) isOutage() bool {
-	findings := p.problem.Findings()
+func (c Case) isOutage() bool {
+	findings := c.problem.Findings()
 	isOfProblem := func(sign function.Sign) bool {
 		isSign := func(f checks.Finding) bool { return f.Check == sign.Check && f.Target.Is(sign.Target) }
 		return sign.State.Bad() && slices.ContainsFunc(findings, isSign)
 	}
-	return p.problem.Status() == checks.Critical && slices.ContainsFunc(p.run.Functions, func(f function.Status) bool {
+	return c.problem.Status() == checks.Critical && slices.ContainsFunc(c.run.Functions, func(f function.Status) bool {
 		return f.State == function.Fails && f.Name != function.Redundancy && slices.ContainsFunc(f.Evidence, isOfProblem)
 	})
 }
 
 // removalInPlaceOf returns the deletion of a webhook configuration that a step only bypasses, if its backend is neither
 // in the cluster nor in the owner's source. A bypass would not correct that source.
-func (p planner) removalInPlaceOf(s advice.Step, options []advice.Step) (advice.Step, bool) {
-	e, chain := p.ownersOf(s)
-	backends, _ := webhooks.Backends.One(p.subject.Snapshot)       // without them, no Service is known to be missing
-	uninstalled, _ := webhooks.Uninstalled.One(p.subject.Snapshot) // without it, any backend may come back
-	services := p.subject.Finding.Values(condition.Service)
+func (c Case) removalInPlaceOf(s advice.Step, options []advice.Step) (advice.Step, bool) {
+	e, chain := c.ownersOf(s)
+	backends, _ := webhooks.Backends.One(c.subject.Snapshot)       // without them, no Service is known to be missing
+	uninstalled, _ := webhooks.Uninstalled.One(c.subject.Snapshot) // without it, any backend may come back
+	services := c.subject.Finding.Values(condition.Service)
 	mayExist := func(id string) bool {
 		backend, isKnown := backends[id]
 		return !isKnown || backend.Exists || (chain.Backend == ownerchain.Elsewhere && !slices.Contains(uninstalled, id))
@@ -94,18 +79,18 @@ func (p planner) removalInPlaceOf(s advice.Step, options []advice.Step) (advice.
 		return advice.Step{}, false
 	}
 	for _, option := range options {
-		if _, deletes := deletedObject(option); deletes && option.EditsSameObject(s) {
-			option.Then = false
-			return p.withOwner(option), true
+		if deletesObject(option.Action) && option.EditsSameObject(s) {
+			return c.withOwner(option), true
 		}
 	}
 	return advice.Step{}, false
 }
 
 // atSource returns a repair in which the operator makes the edits that would not last in the sources of their objects.
-func (p planner) atSource(repair []advice.Step) (steps []advice.Step) {
-	for _, s := range repair {
-		e, chain := p.ownersOf(s)
+func (c Case) atSource(r Repair) Repair {
+	var steps []advice.Step
+	for _, s := range r.Steps {
+		e, chain := c.ownersOf(s)
 		if !chain.NeedsSource() {
 			if !edit.OnlyHastens(s.Action) {
 				steps = append(steps, s)
@@ -114,60 +99,59 @@ func (p planner) atSource(repair []advice.Step) (steps []advice.Step) {
 		}
 		chain.NoPause = "" // the other choice says that
 		steps = append(steps, advice.Step{
-			What: "change the source to " + s.What, Role: s.Role, Risk: s.Risk, Needs: s.Needs, Then: s.Then,
-			Cost: effect.Cost{GivesUp: s.Cost.GivesUp}, Source: chain.Note(e), Grounds: s.Grounds,
+			What: "change the source to " + s.What, Role: s.Role, Risk: s.Risk, Needs: s.Needs,
+			Cost: effect.Cost{GivesUp: s.Cost.GivesUp}, Source: chain.Note(e),
 		})
-		if _, deletes := deletedObject(s); deletes { // the owner may not prune, or the object may make its sync fail
-			s.What, s.Then, s.Needs = "delete the object if it is still there after the next sync", true, nil
+		if deletesObject(s.Action) { // the owner may not prune, or the object may make its sync fail
+			s.What, s.Needs = "delete the object if it is still there after the next sync", nil
 			s.Source, s.Reverts, s.Cost.GivesUp = "", "", ""
 			steps = append(steps, s)
 		}
 	}
-	return steps
+	return advice.NewRepair(r.Grounds, steps...)
 }
 
 // withPauses returns a repair with the pauses that make its edits last. If one edit cannot be protected, it returns the repair as it is.
-func (p planner) withPauses(repair []advice.Step) (_ []advice.Step, isPaused bool) {
+func (c Case) withPauses(r Repair) (_ Repair, isPaused bool) {
 	var steps []advice.Step
-	for _, s := range repair {
-		e, chain := p.ownersOf(s)
+	for _, s := range r.Steps {
+		e, chain := c.ownersOf(s)
 		if !chain.NeedsSource() {
 			steps = append(steps, s)
 			continue
 		}
 		if len(chain.Pauses) == 0 || !s.CanBePasted() {
-			return repair, false
+			return r, false
 		}
 		for _, pause := range chain.Pauses {
-			step, applies := p.pauseStep(pause)
+			step, applies := c.pauseStep(pause)
 			if !applies {
-				return repair, false
+				return r, false
 			}
 			if !slices.ContainsFunc(steps, step.IsSameAs) {
-				step.Then, step.Needs, step.Grounds = s.Then, s.Needs, s.Grounds
-				s.Then, s.Needs, s.Alternative = true, nil, false
+				step.Needs, s.Needs = s.Needs, nil
 				steps = append(steps, step)
 			}
 		}
 		s.Source, s.Reverts = chain.WhilePaused().Note(e), chain.WhilePaused().Warning()
 		steps = append(steps, s)
 	}
-	return steps, true
+	return advice.NewRepair(r.Grounds, steps...), true
 }
 
-func (p planner) pauseStep(pause ownerchain.Pause) (advice.Step, bool) {
-	step, applies := p.subject.Step(checks.Remedy{
+func (c Case) pauseStep(pause ownerchain.Pause) (advice.Step, bool) {
+	step, applies := c.subject.Step(checks.Remedy{
 		Title: pause.Title + "; lifting this pause brings the fault back unless the source is corrected", Action: pause.Edit(),
 		Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal, GivesUp: pause.GivesUp + ", until you lift the pause"},
 	})
-	step.Lift = p.liftCommands(pause)
+	step.Lift = c.liftCommands(pause)
 	return step, applies && len(step.Lift) > 0
 }
 
-func (p planner) liftCommands(pauses ...ownerchain.Pause) (commands []string) {
+func (c Case) liftCommands(pauses ...ownerchain.Pause) (commands []string) {
 	for _, pause := range pauses {
 		for _, lift := range pause.LiftingEdits() {
-			if step, applies := p.subject.Step(checks.Remedy{Action: lift, Risk: checks.Disruptive}); applies {
+			if step, applies := c.subject.Step(checks.Remedy{Action: lift, Risk: checks.Disruptive}); applies {
 				commands = append(commands, step.Line.Text)
 			}
 		}

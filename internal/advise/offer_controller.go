@@ -6,23 +6,25 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/judge/annotate"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 )
 
 // offerQueueRepair is for a job queue that cannot admit a namespace's work.
-func (Run) offerQueueRepair(f checks.Finding, o offer) offer {
+func (Run) offerQueueRepair(f checks.Finding) []offer {
 	if work, found := checks.Attachment[owner.Inadmissible](f); found {
-		return only(repair.OfQueue(work.Namespace))
+		return jobQueue.offers(repair.OfQueue(work.Namespace))
 	}
-	return o
+	return nil
 }
 
-func (Run) offerNodeDNS(f checks.Finding, o offer) offer {
+func (Run) offerNodeDNS(f checks.Finding) []offer {
 	if checks.HasAttachment[owner.NeedsClusterDNS](f) {
-		o.own = append(slices.Clip(o.own), useNodeDNS)
+		return nodeDNS.offers([]checks.Remedy{useNodeDNS})
 	}
-	return o
+	return nil
 }
 
 // useNodeDNS breaks the deadlock of an add-on that needs CoreDNS, whose pods wait for the add-on to remove a taint.
@@ -32,45 +34,61 @@ var useNodeDNS = checks.Remedy{
 	Risk:  checks.Disruptive,
 }
 
-// offerControllerRepair puts the steps for a controller's workload first.
-func (Run) offerControllerRepair(f checks.Finding, o offer) offer {
-	for _, controller := range checks.Attachments[owner.Controller](f) {
-		repairs := repair.OfController(controller)
-		looks := repair.LooksAtController(controller)
+// offerControllerRepair offers the steps for a controller's workload. The controller that was attached last comes first.
+func (Run) offerControllerRepair(f checks.Finding) (offers []offer) {
+	for _, controller := range slices.Backward(checks.Attachments[owner.Controller](f)) {
+		repairs, looks := repair.OfController(controller), repair.LooksAtController(controller)
 		switch controller.Role {
 		case owner.Cause, owner.LogsErrors:
-			o = only(repairs, looks)
-		case owner.FailingBackend:
-			o = o.withBackend(f, repairs, looks)
+			return faultyController.offers(repairs, looks)
 		case owner.FinalizerOwner:
-			o = o.after(repairs, looks)
+			offers = append(offers, relatedController.offers(repairs, looks)...)
 		case owner.Unexplained:
-			if f.Observation.Kind != condition.WebhookBackendMissing {
-				o = o.after(looks)
-			}
 			if port, found := checks.Attachment[owner.UnreachedPort](f); found {
-				o = o.after(repair.OfRouteTo(controller, strconv.Itoa(int(port))))
+				offers = append(offers, relatedController.offers(repair.OfRouteTo(controller, strconv.Itoa(int(port))))...)
+			}
+			if f.Observation.Kind != condition.WebhookBackendMissing {
+				offers = append(offers, relatedController.offers(looks)...)
 			}
 		}
 	}
-	return o
+	return offers
 }
 
-// withBackend returns the offer for a webhook with the remedies of its backend.
-// The webhook keeps its own, because it may have to be bypassed.
-func (o offer) withBackend(webhook checks.Finding, repairs, looks []checks.Remedy) offer {
-	o.own = slices.Clone(o.own)
-	afterNarrowing := slices.IndexFunc(o.own, func(r checks.Remedy) bool { return r.Then && r.Action == nil })
+// offerBackendRepair adds the remedies of a failing backend, such as the edit that gets its pod scheduled, to those of a webhook.
+func (Run) offerBackendRepair(f checks.Finding) []offer {
+	remedies, hasBackend := f.Remedies, false
+	for _, waiting := range checks.Attachments[annotate.ControllerPods](f) {
+		steps := redact.Fields(waiting.Group.Steps())
+		if len(steps) > 0 && steps[0].Action != nil && !slices.ContainsFunc(steps, isRedacted) {
+			remedies, hasBackend = withBackend(f, remedies, steps, nil), true
+		}
+	}
+	for _, controller := range checks.Attachments[owner.Controller](f) {
+		if controller.Role == owner.FailingBackend {
+			remedies, hasBackend = withBackend(f, remedies, repair.OfController(controller), repair.LooksAtController(controller)), true
+		}
+	}
+	if !hasBackend {
+		return nil
+	}
+	return failingBackend.offers(remedies)
+}
+
+// withBackend returns a webhook's own remedies with those of its backend. The webhook may still have to be bypassed.
+func withBackend(webhook checks.Finding, own, repairs, looks []checks.Remedy) []checks.Remedy {
+	own = slices.Clone(own)
+	afterNarrowing := slices.IndexFunc(own, func(r checks.Remedy) bool { return r.Then && r.Action == nil })
 	if webhook.Has(condition.BlocksOwnBackend) && afterNarrowing >= 0 {
 		if len(repairs) > 0 { // the backend gets no new pods until the webhook is narrowed
-			o.own[afterNarrowing] = repairs[0]
-			o.own[afterNarrowing].Then = true
+			own[afterNarrowing] = repairs[0]
+			own[afterNarrowing].Then = true
 		}
-		return o.after(looks)
+		return slices.Concat(looks, own)
 	}
 	if len(repairs) > 0 {
 		isOnlyAdvice := func(r checks.Remedy) bool { return r.Command == "" && r.Action == nil && !r.Then }
-		o.own = slices.DeleteFunc(o.own, isOnlyAdvice)
+		own = slices.DeleteFunc(own, isOnlyAdvice)
 	}
-	return o.after(repairs, looks)
+	return slices.Concat(repairs, looks, own)
 }

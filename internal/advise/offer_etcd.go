@@ -15,43 +15,51 @@ import (
 )
 
 // offerBottleneckRelief answers what the judge has found out about a slow etcd member.
-func (Run) offerBottleneckRelief(f checks.Finding, o offer) offer {
-	if checks.HasAttachment[bottleneck.DefragmentationOver](f) {
-		o = only(o.own, etcdchecks.DefragLessOften)
-	}
+func (Run) offerBottleneckRelief(f checks.Finding) []offer {
+	isDefragOver, isLinkSlow := checks.HasAttachment[bottleneck.DefragmentationOver](f), checks.HasAttachment[bottleneck.SlowLink](f)
 	next, hasNext := checks.Attachment[bottleneck.NextLeader](f)
-	switch move := []checks.Remedy{repair.MoveLeader(next.Member)}; {
-	case !hasNext:
-	case f.Observation.Kind == condition.PacketLoss && len(o.own) > 0:
-		o = o.after(move)
-		o.own[len(o.own)-1].Then = true // it repairs the link by hand
-	default:
-		o.own = slices.Concat(o.own, move)
+	if !isDefragOver && !isLinkSlow && !hasNext {
+		return nil
 	}
-	if checks.HasAttachment[bottleneck.SlowLink](f) {
+	remedies := slices.Clone(f.Remedies)
+	if isDefragOver {
+		remedies = append(remedies, etcdchecks.DefragLessOften...)
+	}
+	switch move := repair.MoveLeader(next.Member); {
+	case !hasNext:
+	case f.Observation.Kind == condition.PacketLoss && len(remedies) > 0:
+		remedies[len(remedies)-1].Then = true // it repairs the link by hand
+		remedies = slices.Insert(remedies, 0, move)
+	default:
+		remedies = append(remedies, move)
+	}
+	if isLinkSlow {
 		repairLink := repair.SlowLink
 		repairLink.Then = hasNext
-		o = only(o.own, []checks.Remedy{etcdchecks.MeasureRTT, repairLink})
+		remedies = append(remedies, etcdchecks.MeasureRTT, repairLink)
 	}
-	return o
+	if isDefragOver || isLinkSlow {
+		return slowMember.offers(remedies)
+	}
+	return slowLeader.offers(remedies)
 }
 
 // offerReconnect is for an API server whose etcd is back.
-func (Run) offerReconnect(f checks.Finding, o offer) offer {
+func (Run) offerReconnect(f checks.Finding) []offer {
 	if !checks.HasAttachment[link.ServerIsBack](f) {
-		return o
+		return nil
 	}
 	_, node := diagnose.Locate(f)
-	return only([]checks.Remedy{{
+	return etcdIsBack.offers([]checks.Remedy{{
 		Title:  "restart kube-apiserver, so that it connects at once instead of in about two minutes",
 		Action: &edit.File{Kind: edit.RestartComponent, Name: string(condition.APIServer)}, On: node, Risk: checks.Disruptive,
 	}})
 }
 
 // offerRejoin is for a member that is cut off from a cluster which has a leader.
-func (Run) offerRejoin(f checks.Finding, o offer) offer {
+func (Run) offerRejoin(f checks.Finding) []offer {
 	if !checks.HasAttachment[judge.Isolated](f) {
-		return o
+		return nil
 	}
-	return only(repair.IsolatedMember)
+	return isolatedMember.offers(repair.IsolatedMember)
 }

@@ -13,11 +13,11 @@ import (
 
 // offerInstalledNetwork replaces the repair of a node's CNI configuration if the cluster still has that plugin. The file is
 // then no leftover, and with the next one, new pods would reach no other node and obey no NetworkPolicy.
-func (r Run) offerInstalledNetwork(f checks.Finding, o offer) offer {
+func (r Run) offerInstalledNetwork(f checks.Finding) []offer {
 	if len(f.Values(addon.NetworkAgent)) == 0 {
-		return o
+		return nil
 	}
-	return o.withInstalledNetwork(f, r.daemonSets()) // without them, the step's own condition warns
+	return repairInstalledNetwork(f, r.daemonSets()) // without them, the step's own condition warns
 }
 
 // daemonSets returns those of the first view that could list them.
@@ -30,13 +30,13 @@ func (r Run) daemonSets() (none addon.Directory) {
 	return none
 }
 
-func (o offer) withInstalledNetwork(f checks.Finding, daemonSets addon.Directory) offer {
+func repairInstalledNetwork(f checks.Finding, daemonSets addon.Directory) []offer {
 	agent := daemonSets.Containing(f.Values(addon.NetworkAgent))
 	namespace, name, _ := strings.Cut(agent, "/")
 	if !command.Usable(namespace) || !command.Usable(name) {
-		return o
+		return nil
 	}
-	return only([]checks.Remedy{
+	return installedNetwork.offers([]checks.Remedy{
 		{
 			Title:   "see why DaemonSet " + agent + " has no working pod on that node",
 			Command: "kubectl -n " + command.Quote(namespace) + " describe daemonset " + command.Quote(name),
@@ -60,25 +60,25 @@ var tokenWriters = []struct {
 }
 
 // offerNewNetworkToken repairs a network plugin's expired token. Its DaemonSet writes a new one when it starts.
-func (r Run) offerNewNetworkToken(f checks.Finding, o offer) offer {
+func (r Run) offerNewNetworkToken(f checks.Finding) []offer {
 	if !f.Status.Bad() || len(f.Quotes) == 0 {
-		return o
+		return nil
 	}
-	return o.withNewNetworkToken(f, r.daemonSets())
+	return renewNetworkToken(f, r.daemonSets())
 }
 
-func (o offer) withNewNetworkToken(f checks.Finding, daemonSets addon.Directory) offer {
+func renewNetworkToken(f checks.Finding, daemonSets addon.Directory) []offer {
 	for _, writer := range tokenWriters {
 		namespace, name, isInstalled := strings.Cut(daemonSets.Named(writer.names), "/")
 		if !isInstalled || !repair.Quotes(f, writer.class) {
 			continue
 		}
-		return only([]checks.Remedy{{
+		return networkToken.offers([]checks.Remedy{{
 			Title:  "restart DaemonSet " + namespace + "/" + name + ", which writes a new token for the network plugin",
 			Action: &edit.Rollout{Resource: "daemonset", Namespace: namespace, Name: name},
 			Risk:   checks.Disruptive,
 			Cost:   effect.Cost{Restarts: "the network agent of each node in turn", Undo: effect.Needless},
 		}})
 	}
-	return o
+	return nil
 }

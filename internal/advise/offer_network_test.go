@@ -20,7 +20,7 @@ func TestTheConfigurationOfAnInstalledPluginIsNoLeftover(t *testing.T) {
 	} {
 		var v checks.Verdict
 		f := (*checks.Finding)(v.With(addon.NetworkAgent, "calico", "canal").OnlyRemedy(checks.Remedy{Title: "move the file aside"}))
-		own := offer{own: f.Remedies}.withInstalledNetwork(*f, addon.Directory{"kube-system/kube-proxy", daemonSet}).own
+		own := settle(append(ownFinding.offers(f.Remedies), repairInstalledNetwork(*f, addon.Directory{"kube-system/kube-proxy", daemonSet})...)).kept
 		if got := own[len(own)-1].Title; !strings.HasPrefix(got, want) {
 			t.Errorf("with DaemonSet %s: got %q, want %q", daemonSet, got, want)
 		}
@@ -37,7 +37,7 @@ func TestAnExpiredTokenRestartsItsNetworkAgent(t *testing.T) {
 	} {
 		f := checks.Finding{Status: checks.Critical}
 		f.Quotes = []checks.Quote{{Text: tt.message}}
-		own := offer{}.withNewNetworkToken(f, addon.Directory{"kube-system/kube-proxy", tt.daemonSet}).own
+		own := settle(renewNetworkToken(f, addon.Directory{"kube-system/kube-proxy", tt.daemonSet})).kept
 		got := ""
 		if len(own) > 0 {
 			got = strings.Join(own[0].Action.Args(), " ")

@@ -14,44 +14,33 @@ import (
 )
 
 // offerAdmission gets rejected pods admitted. The check's general remedies only look for what these repair.
-func (Run) offerAdmission(f checks.Finding, o offer) offer {
+func (Run) offerAdmission(f checks.Finding) []offer {
 	rejected, found := checks.Attachment[annotate.RejectedPods](f)
 	if !found {
-		return o
+		return nil
 	}
 	repairs := slices.DeleteFunc(redact.Fields(rejected.Group.Admit()), isRedacted)
 	if len(repairs) == 0 {
-		return o
+		return nil
 	}
-	return only(o.own, repairs)
-}
-
-// offerControllerScheduling puts the edit first that gets a controller's pod scheduled.
-func (Run) offerControllerScheduling(f checks.Finding, o offer) offer {
-	for _, waiting := range checks.Attachments[annotate.ControllerPods](f) {
-		steps := redact.Fields(waiting.Group.Steps())
-		if len(steps) > 0 && steps[0].Action != nil && !slices.ContainsFunc(steps, isRedacted) {
-			o = o.withBackend(f, steps, nil)
-		}
-	}
-	return o
+	return rejectedPods.offers(repairs)
 }
 
 // offerPodStart gives the root of a problem the steps that ktriage pending has for the pods that wait for it.
-func (Run) offerPodStart(f checks.Finding, o offer) offer {
+func (Run) offerPodStart(f checks.Finding) []offer {
 	waiting, found := checks.Attachment[annotate.PendingPods](f)
 	if !found {
-		return o
+		return nil
 	}
 	steps := redact.Fields(waiting.Group.Steps())
 	repairsByCommand := func(r checks.Remedy) bool { return isRepairRemedy(r) && (r.Action != nil || r.Command != "") }
 	if waiting.WaitForClaim && f.Observation.Logged && !slices.ContainsFunc(steps, repairsByCommand) {
-		return o // the catalogue's advice is the more exact
+		return nil // the catalogue's advice is the more exact
 	}
 	if len(steps) == 0 || slices.ContainsFunc(steps, isRedacted) {
-		return o
+		return nil
 	}
-	return only(steps)
+	return pendingPods.offers(steps)
 }
 
 // isRedacted reports whether a remedy would write a stand-in to the cluster.
@@ -60,10 +49,10 @@ func isRedacted(r checks.Remedy) bool {
 }
 
 // offerIntruderStop stops the workload whose pod holds the Lease of the scheduler or the controller manager.
-func (Run) offerIntruderStop(f checks.Finding, o offer) offer {
+func (Run) offerIntruderStop(f checks.Finding) []offer {
 	intruder, found := checks.Attachment[annotate.Intruder](f)
 	if !found {
-		return o
+		return nil
 	}
 	pod := intruder.Pod
 	owner := pods.OwnerOf(pod)
@@ -82,5 +71,5 @@ func (Run) offerIntruderStop(f checks.Finding, o offer) offer {
 		Risk:   checks.Disruptive,
 		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "the work of " + workload + " until then"},
 	}
-	return only([]checks.Remedy{stop}, o.own)
+	return leaseIntruder.offers([]checks.Remedy{stop})
 }

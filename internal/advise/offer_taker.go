@@ -18,14 +18,16 @@ import (
 	"github.com/ktriage/ktriage/internal/model/ownership"
 )
 
-// offerTakerRelief puts the step against the taker of a resource first. It drops the looks at a node that the run has sampled.
-func (Run) offerTakerRelief(f checks.Finding, o offer) offer {
+// offerTakerRelief puts the step against the taker of a resource first. A sampled node without a taker gets an
+// empty offer, which replaces the looks at that node.
+func (Run) offerTakerRelief(f checks.Finding) []offer {
 	takers := checks.Attachments[annotate.Taker](f)
-	if len(takers) > 0 || checks.HasAttachment[annotate.SampledNode](f) {
-		o = only(slices.DeleteFunc(o.all(), func(r checks.Remedy) bool { return r.Role.Or(r.Risk) == checks.Inspect }))
-	}
-	if len(takers) == 0 {
-		return o
+	switch {
+	case len(takers) > 0:
+	case checks.HasAttachment[annotate.SampledNode](f):
+		return resourceTaker.offers()
+	default:
+		return nil
 	}
 	step := takers[0].Remedy(takers[0].Node)
 	// A command stays on the first node: a service that is busy on all of them may be one that the cluster depends on.
@@ -38,7 +40,7 @@ func (Run) offerTakerRelief(f checks.Finding, o offer) offer {
 		step.On = strings.Join(nodes, ",")
 	}
 	stoppable, _ := checks.Attachment[annotate.TakerWorkload](f)
-	return o.after(stopTaker(stoppable.Workload), []checks.Remedy{step})
+	return resourceTaker.offers(stopTaker(stoppable.Workload), []checks.Remedy{step})
 }
 
 // stopTaker returns the steps that stop a Job or a Deployment, if it has only one pod.

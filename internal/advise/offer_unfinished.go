@@ -10,10 +10,10 @@ import (
 type UnfinishedEdit struct{ ID string }
 
 // offerEndOfEdit offers the two ways to end an unfinished edit.
-func (Run) offerEndOfEdit(f checks.Finding, o offer) offer {
+func (Run) offerEndOfEdit(f checks.Finding) []offer {
 	unfinished, found := checks.Attachment[UnfinishedEdit](f)
 	if !found {
-		return o
+		return nil
 	}
 	restore := checks.Remedy{
 		Title:  "restore the changed fields and end the edit",
@@ -28,5 +28,5 @@ func (Run) offerEndOfEdit(f checks.Finding, o offer) offer {
 		Risk:   checks.Safe,
 		Cost:   effect.Cost{Confined: true, Undo: effect.Journal},
 	}
-	return only([]checks.Remedy{restore, keep})
+	return unfinishedEdit.offers([]checks.Remedy{restore, keep})
 }

@@ -8,31 +8,31 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// addOwners makes each chosen edit of an API object say where that object comes from, and when its owner reverts the edit.
-// A repair that would not last becomes two choices (lasting.go). Only chosen steps are looked up, because that sends requests.
-func (p planner) addOwners(result *Result) {
-	result.Steps = slices.Clone(result.Steps)
-	for i, step := range result.Steps {
-		result.Steps[i] = p.withOwner(step)
-		if j := slices.IndexFunc(result.Options, step.IsSameAs); j >= 0 {
-			result.Options[j] = p.withOwner(result.Options[j])
+// withOwners makes each chosen edit of an API object say where that object comes from, and when its owner reverts the edit.
+// It changes the same steps among the options in place. Only chosen steps are looked up, because that sends requests.
+// A repair that would not last becomes two choices (lasting.go).
+func (c Case) withOwners(chosen []Repair, options []advice.Step) []Repair {
+	chosen = withEachStep(chosen, func(s advice.Step, _ advice.Grounds) advice.Step {
+		if i := slices.IndexFunc(options, s.IsSameAs); i >= 0 {
+			options[i] = c.withOwner(options[i])
 		}
-	}
-	result.Steps = p.withLastingRepairs(result.Steps, result.Options)
+		return c.withOwner(s)
+	})
+	return c.withLastingRepairs(chosen, options)
 }
 
 // ownersOf returns the edit of an API object that a repair's step makes, with its owners. The edit is nil if they are not looked up.
-func (p planner) ownersOf(s advice.Step) (*edit.Object, ownerchain.Chain) {
+func (c Case) ownersOf(s advice.Step) (*edit.Object, ownerchain.Chain) {
 	e := editedObject(s)
-	if p.run.Owners == nil || e == nil || !isRepair(s) || !ownerchain.Applies(e) {
+	if c.run.Owners == nil || e == nil || !isRepair(s) || !ownerchain.Applies(e) {
 		return nil, ownerchain.Chain{}
 	}
-	return e, p.run.Owners(e)
+	return e, c.run.Owners(e)
 }
 
-func (p planner) withOwner(s advice.Step) advice.Step {
-	if e, chain := p.ownersOf(s); e != nil {
-		s.Source, s.Reverts, s.Lift = chain.Note(e), chain.Warning(), p.liftCommands(chain.Paused...)
+func (c Case) withOwner(s advice.Step) advice.Step {
+	if e, chain := c.ownersOf(s); e != nil {
+		s.Source, s.Reverts, s.Lift = chain.Note(e), chain.Warning(), c.liftCommands(chain.Paused...)
 	}
 	return s
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
@@ -13,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/examine"
-	"github.com/ktriage/ktriage/internal/judge/owner"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -47,8 +45,11 @@ type Result struct {
 	Unread []command.Line
 }
 
-// A planner makes the plan for one problem.
-type planner struct {
+// A Repair is one way to end a problem: its steps and its grounds.
+type Repair = advice.Repair
+
+// A Case is one problem in its run. It is all that a rule sees.
+type Case struct {
 	run     Run
 	problem diagnose.Problem
 	// subject is the finding that the steps address, in its situation.
@@ -57,58 +58,72 @@ type planner struct {
 	check *checks.Check
 }
 
-func newPlanner(run Run, problem diagnose.Problem) planner {
+func newCase(run Run, problem diagnose.Problem) Case {
 	subject := findingToRepair(problem)
-	p := planner{run: run, problem: problem, subject: run.situationOf(subject), check: run.check(subject.Check)}
-	p.subject.IsConfirmed = problem.Confidence == diagnose.Confirmed && p.isPresent()
-	return p
+	c := Case{run: run, problem: problem, subject: run.situationOf(subject), check: run.check(subject.Check)}
+	c.subject.IsConfirmed = problem.Confidence == diagnose.Confirmed && c.isPresent()
+	return c
 }
 
-func (p planner) isPresent() bool {
-	return p.problem.Course().Phase != condition.PhaseRecurring && !p.problem.Root.Observation.Ended()
+func (c Case) isPresent() bool {
+	return c.problem.Course().Phase != condition.PhaseRecurring && !c.problem.Root.Observation.Ended()
+}
+
+// A Rule returns the repairs that one kind of evidence supports. It sees no other rule's repairs.
+type Rule func(Case) []Repair
+
+// Rules propose repairs besides those of the subject's check. Their order does not matter.
+var Rules = []Rule{
+	Case.bypassDeletedObject,
+	Case.correctBlamedFlag,
+	Case.correctConfigFile,
+	Case.loosenRule,
+	Case.recoverFromSurvivor,
+	Case.relieveWebhook,
+	Case.replaceCredentials,
+	Case.revertChangedObject,
+	Case.revertLinkedChanges,
+	Case.revertTracedObjects,
+	Case.setUsualValue,
+	Case.trustSigningKeys,
 }
 
 // Plan decides what to do about one problem of a run.
 func Plan(run Run, problem diagnose.Problem) Result {
-	p := newPlanner(run, problem)
-	var result Result
+	c := newCase(run, problem)
+	ofCheck, refusals := c.repairsOfCheck(c.subject)
+	weighed := c.weigh(c.withIntentDecided(c.cover(ofCheck)), refusals)
+	result := Result{Withheld: weighed.withheld, Reverted: revertedSettings(weighed.ranked)}
 
-	// Propose, from the weakest evidence to the strongest. Each producer sees the best repair so far.
-	own, refusals := p.stepsOfCheck(p.subject)
-	own = p.withIntentDecided(p.cover(own))
-	r := newRanking(own, refusals.Rejected)
-	p.proposeSurvivor(r)
-	p.proposeConfigEdit(r)
-	p.proposeObjectRevert(r)
-	p.proposeBlamedFlag(r)
-	result.Reverted = p.proposeLinkedChange(r)
-	p.proposeUsualValue(r)
-	p.proposeRelief(r)
-
-	// Reject what the diagnosis is not sure enough for.
-	p.rejectGuess(r)
-	p.rejectNeedlessRenewal(r)
-	p.rejectReopening(r)
-	r.steps = p.subject.WithAlarmDisarmed(r.steps, problem)
-	if clause := p.rejectDangerous(r); clause != "" {
-		result.Withheld = append(result.Withheld, clause)
-	}
-	result.Withheld = append(result.Withheld, situation.Withheld(refusals.Vetoes)...)
-	p.demoteSecondChoice(r)
-	p.markUnproven(r)
-
-	// Choose the steps to show, and explain the choice.
-	result.Options, result.Next = p.withNextLook(slices.Clone(r.steps))
-	p.choose(&result)
-	result.Steps = p.withViewOfFirewalls(p.withViewOfNodes(result.Steps))
-	result.Candidates = p.explain(r, result.Steps)
-	result.Steps = p.withBackOffEnd(p.withOwnLogin(p.withRetry(result.Steps)))
-	p.addOwners(&result)
-	result.NoRepair = p.whyNoRepair(result)
-	if p.subject.IsLeftToProvider(problem) {
-		result.LeftTo = p.subject.At.Kind.Keeper()
+	options, next := c.withNextLook(weighed.ranked)
+	chosen := c.chooseAndExamine(c.choiceAmong(options, next), &result)
+	chosen = c.withViewOfFirewalls(c.withViewOfNodes(chosen))
+	result.Candidates = weighed.explain(chosen)
+	result.Options, result.Next = advice.Flatten(options), next
+	result.Steps = advice.Flatten(c.withOwners(c.complete(chosen), result.Options))
+	result.NoRepair = c.whyNoRepair(result)
+	if c.subject.IsLeftToProvider(problem) {
+		result.LeftTo = c.subject.At.Kind.Keeper()
 	}
 	return result
+}
+
+// weigh ranks the repairs of the subject's check with those of all rules, and applies the vetoes.
+func (c Case) weigh(ofCheck []Repair, refusals situation.Refusals) contest {
+	proposed := slices.Clone(ofCheck)
+	for _, rule := range Rules {
+		proposed = append(proposed, rule(c)...)
+	}
+	k := contest{Case: c, ranked: rank(proposed), rejected: refusals.Rejected}
+	if !k.decisiveCredential().IsEmpty() { // the check's repairs are beside the point, and so are the reasons against them
+		refusals.Vetoes = nil
+	}
+	for _, v := range vetoes {
+		k.apply(v)
+	}
+	k.withheld = append(k.withheld, situation.Withheld(refusals.Vetoes)...)
+	k.ranked = c.markUnproven(c.withFirstChoice(k.ranked.merged()))
+	return k
 }
 
 // findingToRepair returns the root of a problem. If the root has ended and is not expected back, it returns the first
@@ -123,92 +138,19 @@ func findingToRepair(problem diagnose.Problem) checks.Finding {
 	return all[slices.IndexFunc(all, func(f checks.Finding) bool { return f.Status.Bad() })]
 }
 
-// withNextLook finds the read-only step that best separates the possible causes.
-// If that is a run over SSH, it replaces the options that would check a single node.
-func (p planner) withNextLook(options []advice.Step) ([]advice.Step, *advice.Step) {
-	next, found := p.subject.Next(p.problem, options)
-	overSSH, needsSSH := p.subject.OverSSH(p.problem, next)
-	if !found {
-		return options, nil
+// choiceAmong returns what the steps to show are chosen from. next may be nil.
+func (c Case) choiceAmong(options []Repair, next *advice.Step) Choice {
+	if next != nil && len(c.problem.Candidates) > 0 {
+		narrowing := *next
+		narrowing.Purpose = Narrowing
+		options = slices.Concat(alone(narrowing), options)
 	}
-	if !needsSSH {
-		return options, &next
+	return Choice{
+		Certainty: CertaintyOf(c.problem.Confidence),
+		Options:   options,
+		Verify:    c.verifyStep(),
+		Urgent:    c.problem.Status() == checks.Critical,
 	}
-	options = slices.DeleteFunc(options, checksNode)
-	if len(options) == 0 {
-		options = append(options, overSSH)
-	}
-	return options, &overSSH
-}
-
-// withViewOfNodes starts with a run over SSH if the repair has no command, or one for a node's shell. That run may then have a plan.
-// For example, it finds the service that writes to a slow disk, or the CNI configuration that an uninstall has left.
-// It needs a sign that the fault is on a node: a first look at one, or a repair in words for a node that starts no pods.
-// It replaces the first look.
-func (p planner) withViewOfNodes(steps []advice.Step) []advice.Step {
-	repair := slices.IndexFunc(steps, isRepair)
-	if repair < 0 {
-		return p.withViewOfFailingNode(steps)
-	}
-	var wanted []string
-	for _, look := range steps[:repair] {
-		wanted = append(wanted, look.Place.Nodes...)
-	}
-	node := p.problem.Root.Subject.Node
-	if node != "" && trait.HarmOf(p.problem.Condition) == trait.Nodes && steps[repair].Line.Text == "" {
-		wanted = append(wanted, node)
-	} else if repair == 0 || !steps[0].Place.OnNode() {
-		return steps
-	}
-	overSSH, applies := p.subject.RunOverSSH(wanted...)
-	place := steps[repair].Place
-	needsShell := place.Kind == effect.Node && !place.SSH
-	helps := !steps[repair].CanBePasted() || (needsShell && overSSH.CanBePasted())
-	if !applies || !helps || slices.ContainsFunc(steps, overSSH.IsSameAs) {
-		return steps
-	}
-	return slices.Concat([]advice.Step{overSSH}, slices.DeleteFunc(slices.Clone(steps[min(1, repair):]), checksNode))
-}
-
-// withViewOfFailingNode starts with a run over SSH if a node fails, and all that the report has is a look at that node.
-func (p planner) withViewOfFailingNode(steps []advice.Step) []advice.Step {
-	node := p.problem.Root.Target.Node
-	looksAtNode := func(s advice.Step) bool { return s.Place.OnNode() && slices.Contains(s.Place.Nodes, node) }
-	isRerun := func(s advice.Step) bool { return s.Line.Diagnosis != nil && s.Role == checks.Inspect }
-	if p.problem.Root.Target.Component != collectors.Nodes || !slices.ContainsFunc(steps, looksAtNode) || slices.ContainsFunc(steps, isRerun) {
-		return steps
-	}
-	if overSSH, applies := p.subject.RunOverSSH(node); applies {
-		return slices.Insert(slices.Clone(steps), 0, overSSH)
-	}
-	return steps
-}
-
-// withViewOfFirewalls starts with a run over SSH if the API server may not reach a working backend. That run can name the
-// firewall rule, whose repair keeps the webhook's protection.
-func (p planner) withViewOfFirewalls(steps []advice.Step) []advice.Step {
-	overSSH, applies := p.subject.RunOverSSH()
-	if !checks.HasAttachment[owner.UnreachedPort](p.subject.Finding) || !applies || slices.ContainsFunc(steps, overSSH.IsSameAs) {
-		return steps
-	}
-	overSSH.Purpose = "to check the nodes' firewalls"
-	return slices.Concat([]advice.Step{overSSH}, steps[max(0, slices.IndexFunc(steps, isRepair)):])
-}
-
-// choose picks the steps to show from the result's options.
-func (p planner) choose(result *Result) {
-	choice := Choice{
-		Certainty: CertaintyOf(p.problem.Confidence),
-		Options:   result.Options,
-		Verify:    p.verifyStep(),
-		Urgent:    p.problem.Status() == checks.Critical,
-	}
-	if result.Next != nil && len(p.problem.Candidates) > 0 {
-		next := *result.Next
-		next.Purpose = Narrowing
-		choice.Options = slices.Concat([]advice.Step{next}, result.Options)
-	}
-	p.chooseAndExamine(choice, result)
 }
 
 // hostedComponents are those that a provider runs.
@@ -217,12 +159,12 @@ var hostedComponents = []collectors.Component{
 }
 
 // whyNoRepair explains a plan that has no repair for a confirmed cause. For any other plan it returns "".
-func (p planner) whyNoRepair(result Result) string {
-	if p.problem.Confidence != diagnose.Confirmed || slices.ContainsFunc(result.Steps, isRepair) {
+func (c Case) whyNoRepair(result Result) string {
+	if c.problem.Confidence != diagnose.Confirmed || slices.ContainsFunc(result.Steps, isRepair) {
 		return ""
 	}
-	switch kind := p.subject.At.Kind; {
-	case kind.Managed() && slices.Contains(hostedComponents, p.component()):
+	switch kind := c.subject.At.Kind; {
+	case kind.Managed() && slices.Contains(hostedComponents, c.component()):
 		return "only " + kind.Keeper() + " can repair the control plane"
 	case len(result.Withheld) > 0:
 		return "the usual repairs are not safe in this state"
@@ -231,11 +173,14 @@ func (p planner) whyNoRepair(result Result) string {
 }
 
 // component returns the component that the problem is reported under.
-func (p planner) component() collectors.Component {
-	if c := p.run.check(p.problem.Root.Check); c != nil {
-		return c.Component
+func (c Case) component() collectors.Component {
+	if check := c.run.check(c.problem.Root.Check); check != nil {
+		return check.Component
 	}
-	return p.problem.Root.Target.Component
+	return c.problem.Root.Target.Component
 }
 
 func isRepair(s advice.Step) bool { return s.Role == checks.Repair }
+
+// alone returns a step that stands by itself, and needs no grounds.
+func alone(s advice.Step) []Repair { return []Repair{advice.NewRepair(advice.Grounds{}, s)} }

@@ -12,193 +12,209 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 	"github.com/ktriage/ktriage/internal/model/setup"
 )
 
-// proposeBlamedFlag proposes the command of a check that has found the fault in the flag whose change is the cause.
+// A linkedDrift is a drift with its link to a problem.
+type linkedDrift struct {
+	drift.Drift
+	link link.Link
+}
+
+// evidence says what differs, and what ties that to the problem.
+func (d linkedDrift) evidence() string { return d.Drift.String() + ", and " + d.link.Reason }
+
+// grounds returns those of the repair that takes the drift back.
+func (d linkedDrift) grounds(basis advice.Basis) advice.Grounds {
+	g := advice.Grounds{Basis: basis, Evidence: d.evidence(), Change: &d.Drift, Tie: advice.Circumstantial}
+	if d.link.Strength == link.Named {
+		g.Tie = advice.Named
+	}
+	return g
+}
+
+// linked returns those of some drifts that are linked to a problem for a purpose.
+func (r Run) linked(purpose link.Purpose, drifts drift.List, problem diagnose.Problem) []linkedDrift {
+	var linked []linkedDrift
+	failure := problem.Failure()
+	for _, d := range drifts {
+		if l := link.Of(purpose, d, failure, r.Snapshot.At); l.Exists() {
+			linked = append(linked, linkedDrift{d, l})
+		}
+	}
+	return linked
+}
+
+// correctBlamedFlag proposes the command of a check that has found the fault in the flag whose change is the cause.
 // For example, a change of etcd's --data-dir has no revert, but another check has a command for a path that
 // is not mounted.
-func (p planner) proposeBlamedFlag(r *ranking) {
-	if p.problem.Root.Observation.Over() || r.hasCommand() {
-		return
+func (c Case) correctBlamedFlag() []Repair {
+	fault, found := c.problem.FaultInBlamedFlag()
+	if !found || c.problem.Root.Observation.Over() {
+		return nil
 	}
-	fault, found := p.problem.FaultInBlamedFlag()
-	if !found {
-		return
+	grounds := advice.Grounds{Basis: advice.BlamedFlag, Evidence: "the check " + string(fault.Check) + " has found a fault in the blamed flag"}
+	if repairs := fitRemedies(c.subject.Of(fault), grounds, c.run.specificRemedies(fault)...); repairs.hasCommand() {
+		return repairs
 	}
-	if steps := fitRemedies(p.subject.Of(fault), p.run.offerFor(fault).own...); advice.StartsWithCommand(steps) {
-		evidence := "the check " + string(fault.Check) + " has found a fault in the blamed flag"
-		r.propose(advice.Grounds{Basis: advice.BlamedFlag, Evidence: evidence}, steps...)
-	}
+	return nil
 }
 
-// A changeRevert is a linked setting or file with the steps that take it back.
-type changeRevert struct {
-	linkedDrift
-	steps []advice.Step
+// whyFlagStays objects to that command if the problem has another.
+func (k contest) whyFlagStays(r Repair) string {
+	if r.Grounds.Basis == advice.BlamedFlag && k.ranked.weakerThan(advice.BlamedFlag).hasCommand() {
+		return hasOwnCommand
+	}
+	return ""
 }
 
-func (c changeRevert) grounds() advice.Grounds {
-	return advice.Grounds{Basis: advice.LinkedChange, Evidence: c.evidence(), Tie: c.tie()}
-}
-
-// proposeLinkedChange proposes the revert of the changed setting or file that is most closely linked to the problem.
+// revertLinkedChanges proposes the revert of each changed setting or file that is linked to the problem.
 // For example, an error says that an HTTP proxy is in the way, and HTTPS_PROXY was just added to the API server.
-// It returns the change if the report does not name it yet.
-func (p planner) proposeLinkedChange(r *ranking) []origin.Origin {
-	if p.problem.Root.Observation.Over() {
+func (c Case) revertLinkedChanges() (repairs []Repair) {
+	if c.problem.Root.Observation.Over() {
 		return nil
 	}
-	var reverts []changeRevert
-	for _, c := range p.changeReverts() {
-		if reason := p.whyOwnRepairStands(c.Drift, r); reason != "" {
-			r.decline(c.grounds(), c.steps[0], reason)
-		} else {
-			reverts = append(reverts, c)
-		}
-	}
-	if len(reverts) == 0 {
-		return nil
-	}
-	best := slices.MaxFunc(reverts, byEvidence) // of equals, it returns the first
-	if best.link.Strength < link.Named && slices.ContainsFunc(reverts, best.isRivaledBy) {
-		for _, c := range reverts {
-			r.decline(c.grounds(), c.steps[0], "several changes fit the failure, and no error names one of them")
-		}
-		return nil
-	}
-	r.propose(best.grounds(), best.steps...)
-	for _, c := range reverts {
-		if !c.steps[0].IsSameAs(best.steps[0]) {
-			r.decline(c.grounds(), c.steps[0], whyLessLikely(c, best))
-		}
-	}
-	if best.Kind == drift.WholeFile { // the report has the file's time already
-		return nil
-	}
-	return []origin.Origin{best.AsOrigin()}
-}
-
-// byEvidence orders reverts by their link, and then by the time of the change.
-// A setting and its own file differ only by their link. The run lists settings first, so the setting wins a tie.
-func byEvidence(a, b changeRevert) int {
-	if a.File == b.File && a.Kind != b.Kind {
-		return byStrength(a.linkedDrift, b.linkedDrift)
-	}
-	return cmp.Or(byStrength(a.linkedDrift, b.linkedDrift), a.At.Compare(b.At))
-}
-
-// isRivaledBy reports whether another change is linked as closely, and takes another command to revert.
-func (c changeRevert) isRivaledBy(other changeRevert) bool {
-	isSameFile := other.File == c.File && (other.Kind == drift.WholeFile || c.Kind == drift.WholeFile)
-	return other.link.Strength == c.link.Strength && !isSameFile && other.steps[0].Line.Text != c.steps[0].Line.Text
-}
-
-func whyLessLikely(c, best changeRevert) string {
-	switch {
-	case c.link.Strength < best.link.Strength:
-		return "the problem points to another change"
-	case c.File == best.File && c.Kind == drift.WholeFile && best.Kind == drift.Setting:
-		return "the revert of one setting keeps the rest of the file"
-	}
-	return "another change is linked as closely, and is no older"
-}
-
-// changeReverts returns the linked settings and files that can be taken back.
-func (p planner) changeReverts() []changeRevert {
-	var reverts []changeRevert
-	for _, d := range p.run.linked(link.RevertChange, p.run.Drifts, p.problem) {
-		c := changeRevert{linkedDrift: d}
+	for _, d := range c.run.linked(link.RevertChange, c.run.Drifts, c.problem) {
 		switch {
 		case d.Kind == drift.WholeFile:
-			c.steps = p.stepsToRestore(d)
-		case p.problem.Condition != condition.ConfigChanged: // otherwise the diagnosis has chosen among the settings
-			c.steps = p.stepsToRevert(d)
-		}
-		if len(c.steps) > 0 {
-			reverts = append(reverts, c)
+			repairs = append(repairs, c.restoreFile(d)...)
+		case c.problem.Condition != condition.ConfigChanged: // otherwise the diagnosis has chosen among the settings
+			repairs = append(repairs, c.revertSetting(d)...)
 		}
 	}
-	return reverts
+	return repairs
 }
 
-// stepsToRevert returns the step that takes back a setting, if it has a command and nothing speaks against it.
+// revertSetting returns the step that takes back a setting, if it has a command and nothing speaks against it.
 // An edit that is the operator's decision, as that of --cluster-cidr is, counts only for a setting that the
 // problem names.
-func (p planner) stepsToRevert(setting linkedDrift) []advice.Step {
-	for _, s := range fitRemedies(p.subject.Of(*setting.Finding), p.run.offerFor(*setting.Finding).own...) {
-		if _, deletes := deletedObject(s); deletes { // proposeObjectRevert weighs that against a bypass
+func (c Case) revertSetting(setting linkedDrift) []Repair {
+	grounds := setting.grounds(advice.LinkedChange)
+	for _, s := range advice.Flatten(fitRemedies(c.subject.Of(*setting.Finding), grounds, c.run.specificRemedies(*setting.Finding)...)) {
+		if deletesObject(s.Action) { // revertTracedObjects proposes that, and a bypass can outrank it
 			continue
 		}
-		isNamedEdit := s.Action != nil && setting.link.Strength == link.Named
+		isNamedEdit := s.Action != nil && grounds.Tie == advice.Named
 		if s.CanBePasted() && (edit.RevertOf(s.Action) != nil || isNamedEdit) {
-			return []advice.Step{s}
+			return []Repair{advice.NewRepair(grounds, s)}
 		}
 	}
 	return nil
 }
 
-// stepsToRestore returns the steps that replace a file.
-// They also cover the other nodes on which the problem occurs, or on which the file has had the same edit.
-func (p planner) stepsToRestore(file linkedDrift) []advice.Step {
-	if file.Version.Outdated != nil && file.link.Strength == link.Named {
+// restoreFile returns the repair that replaces a file.
+// It also covers the other nodes on which the problem occurs, or on which the file has had the same edit.
+func (c Case) restoreFile(file linkedDrift) []Repair {
+	grounds := file.grounds(advice.LinkedChange)
+	if file.Version.Outdated != nil && grounds.Tie == advice.Named {
 		// That step has no command, but no other repair can work without the file.
-		return fitRemedies(p.subject, repair.Replace(file.Drift))
+		return fitRemedies(c.subject, grounds, repair.Replace(file.Drift))
 	}
-	commandsFor := func(d drift.Drift) []advice.Step {
-		steps := fitRemedies(p.subject, repair.Replace(d))
-		return slices.DeleteFunc(steps, func(s advice.Step) bool { return s.Action == nil || !s.CanBePasted() })
+	commandsFor := func(d drift.Drift) []Repair {
+		repairs := fitRemedies(c.subject, grounds, repair.Replace(d))
+		return slices.DeleteFunc(repairs, func(r Repair) bool { return r.First().Action == nil || !r.First().CanBePasted() })
 	}
-	steps := commandsFor(file.Drift)
-	if len(steps) == 0 {
+	repairs := commandsFor(file.Drift)
+	if len(repairs) == 0 {
 		return nil
 	}
-	for _, other := range p.run.Drifts {
+	for _, other := range c.run.Drifts {
 		if other.Kind != drift.WholeFile || other.File != file.File || other.IsOn(file.Version.Node) {
 			continue
 		}
 		isOnItsNode := func(f checks.Finding) bool { return link.MayBeOnNodeOf(f, other) }
-		if other.Present.Text == file.Present.Text || slices.ContainsFunc(p.problem.Siblings, isOnItsNode) {
-			steps = advice.Cover(p.subject.At, steps, commandsFor(other))
+		if other.Present.Text == file.Present.Text || slices.ContainsFunc(c.problem.Siblings, isOnItsNode) {
+			repairs = advice.Cover(c.subject.At, repairs, commandsFor(other))
 		}
 	}
-	return steps
+	return repairs
 }
 
-// whyOwnRepairStands says why the best repair so far is better than the revert of a linked change, or returns "".
-func (p planner) whyOwnRepairStands(change drift.Drift, r *ranking) string {
-	isSettingBlamed := p.problem.Condition == condition.ConfigChanged
-	if !isSettingBlamed && !r.hasCommand() {
+// revertedSettings returns the linked settings that some repairs take back. The report has the time of a whole file already.
+func revertedSettings(repairs ranking) (settings []origin.Origin) {
+	for _, r := range repairs.of(advice.LinkedChange) {
+		if change := r.Grounds.Change; change.Kind != drift.WholeFile {
+			settings = append(settings, change.AsOrigin())
+		}
+	}
+	return settings
+}
+
+// whyAnotherChange objects to the revert of every linked change but the one that is most closely linked.
+// It objects to that one too if no error names it, and another is linked as closely.
+func (k contest) whyAnotherChange(r Repair) string {
+	if r.Grounds.Basis != advice.LinkedChange {
 		return ""
 	}
-	if change.Kind == drift.WholeFile && p.needsWholeFile(change, r) {
+	reverts := k.ranked.of(advice.LinkedChange)
+	best := slices.MaxFunc(reverts, byEvidence) // of equals, it returns the first
+	own, likeliest := r.Grounds.Change, best.Grounds.Change
+	switch {
+	case best.Grounds.Tie != advice.Named && slices.ContainsFunc(reverts, func(other Repair) bool { return areRivals(best, other) }):
+		return "several changes fit the failure, and no error names one of them"
+	case own == likeliest:
+		return ""
+	case r.Grounds.Tie < best.Grounds.Tie:
+		return "the problem points to another change"
+	case own.File == likeliest.File && own.Kind == drift.WholeFile && likeliest.Kind == drift.Setting:
+		return "the revert of one setting keeps the rest of the file"
+	}
+	return "another change is linked as closely, and is no older"
+}
+
+// byEvidence orders reverts by their link, and then by the time of the change.
+// A setting and its own file differ only by their link. The run lists settings first, so the setting wins a tie.
+func byEvidence(a, b Repair) int {
+	x, y := a.Grounds.Change, b.Grounds.Change
+	byLink := cmp.Compare(a.Grounds.Tie, b.Grounds.Tie)
+	if x.File == y.File && x.Kind != y.Kind {
+		return byLink
+	}
+	return cmp.Or(byLink, x.At.Compare(y.At))
+}
+
+// areRivals reports whether two changes are linked as closely, and take different commands to revert.
+func areRivals(a, b Repair) bool {
+	x, y := a.Grounds.Change, b.Grounds.Change
+	isSameFile := x.File == y.File && (x.Kind == drift.WholeFile || y.Kind == drift.WholeFile)
+	return a.Grounds.Tie == b.Grounds.Tie && !isSameFile && a.First().Line.Text != b.First().Line.Text
+}
+
+// whyChangeStays objects to the revert of a linked change if a repair with weaker evidence is better.
+func (k contest) whyChangeStays(r Repair) string {
+	if r.Grounds.Basis != advice.LinkedChange {
 		return ""
 	}
-	if isSettingBlamed {
+	others := k.ranked.weakerThan(advice.LinkedChange)
+	switch change := r.Grounds.Change; {
+	case change.Kind == drift.WholeFile && k.needsWholeFile(*change, others):
+	case k.problem.Condition == condition.ConfigChanged:
 		return "the diagnosis blames one setting, and a whole file would take back more"
+	case others.hasCommand():
+		return hasOwnCommand
 	}
-	return "the problem has a repair of its own with a ready command"
+	return ""
 }
 
-// needsWholeFile reports whether the best repair so far cannot do without the good version of a file.
-func (p planner) needsWholeFile(file drift.Drift, r *ranking) bool {
-	blamed, isBlamed := setup.SuspectOf(p.problem.Root)
+// needsWholeFile reports whether the best of the other repairs cannot do without the good version of a file.
+func (c Case) needsWholeFile(file drift.Drift, others ranking) bool {
+	blamed, isBlamed := setup.SuspectOf(c.problem.Root)
 	switch {
 	case isBlamed && blamed.File == "" && blamed.Edit == setup.Removed: // the setting went with its file
 		isLostUnitFile := file.Version.Missing && file.Version.Type == host.UnitFile
-		return isLostUnitFile && link.StopsReader(file, p.problem.Failure())
+		return isLostUnitFile && link.StopsReader(file, c.problem.Failure())
 	case isBlamed:
-		hasOnlyDefault := p.problem.Root.Has(condition.Inferred)
-		return cmp.Or(blamed.File, blamed.Setting) == file.File && (!r.hasCommand() || hasOnlyDefault)
+		hasOnlyDefault := c.problem.Root.Has(condition.Inferred)
+		return cmp.Or(blamed.File, blamed.Setting) == file.File && (!others.hasCommand() || hasOnlyDefault)
 	}
-	own, found := r.bestRepair()
-	if !found || !file.Version.IsFaulty() || !link.StopsReader(file, p.problem.Failure()) {
+	if others.leader().IsEmpty() || !file.Version.IsFaulty() || !link.StopsReader(file, c.problem.Failure()) {
 		return false
 	}
 	// A restart cannot load the file.
 	// Package filecopy has preferred the good version to any copy that would be put back.
-	return own.Action == nil || putsBackCopy(own)
+	return others.best().Action == nil || putsBackCopy(others.best())
 }
 
 func putsBackCopy(s advice.Step) bool {

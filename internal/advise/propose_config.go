@@ -10,55 +10,64 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
-// proposeConfigEdit proposes to correct a component's configuration file, or the mount of its audit log. It reads the
+// correctConfigFile proposes to correct a component's configuration file, or the mount of its audit log. It reads the
 // symptoms too, because the diagnosis may blame the flag that names the file.
-func (p planner) proposeConfigEdit(r *ranking) {
-	steps := p.coverFindings(func(x situation.Situation) []checks.Remedy {
-		f, of := x.Finding, repair.Subject{Component: x.At.Value("component"), Node: x.At.Value("node")}
+func (c Case) correctConfigFile() []Repair {
+	grounds := advice.Grounds{Basis: advice.FaultInConfig, Evidence: "the component's configuration file has a known fault"}
+	return c.coverFindings(grounds, func(x situation.Situation, of repair.Subject) []checks.Remedy {
+		f := x.Finding
 		if len(f.Values(condition.RejectedAPI))+len(f.Values(condition.MissingProfile)) > 0 {
 			return repair.ComponentConfig(x.Snapshot, f, of)
 		}
 		return repair.ReadOnlyAuditLog(x.Snapshot, f, of)
 	})
-	if len(steps) > 0 && len(p.problem.Root.Values(condition.MissingProfile)) > 0 {
-		r.reject("a command makes the same change", func(s advice.Step) bool { return isRepair(s) && s.Line.Text == "" })
-	}
-	r.propose(advice.Grounds{Basis: advice.FaultInFile, Evidence: "the component's configuration file has a known fault"}, steps...)
 }
 
-// proposeUsualValue proposes to correct a setting of a node without knowing its earlier value. For example, a new package
-// of the kubelet rejects a flag. Any repair with a command comes first, because the revert of a change knows more.
-func (p planner) proposeUsualValue(r *ranking) {
-	if r.hasCommand() {
-		return
+// whyConfigEditSuffices objects to adding a scheduler's profile by hand.
+func (k contest) whyConfigEditSuffices(r Repair) string {
+	isByHand := r.IsChange() && r.Grounds.Basis == advice.OfCheck && r.First().Line.Text == ""
+	if isByHand && len(k.problem.Root.Values(condition.MissingProfile)) > 0 && len(k.ranked.of(advice.FaultInConfig)) > 0 {
+		return hasSameChange
 	}
-	steps := p.coverFindings(func(x situation.Situation) []checks.Remedy {
-		of, views := repair.Subject{Component: x.At.Value("component"), Node: x.At.Value("node")}, append(slices.Clone(x.NodeViews), x.Snapshot)
-		if remedies := repair.AfterUpgrade(x.Finding, of.Node, views); remedies != nil || !repair.IsConnectionFault(p.problem.Root) {
+	return ""
+}
+
+// setUsualValue proposes to correct a setting of a node without knowing its earlier value. For example, a new package
+// of the kubelet rejects a flag. It is a last resort, because the revert of a change knows more.
+func (c Case) setUsualValue() []Repair {
+	grounds := advice.Grounds{Basis: advice.UsualValue, Evidence: "the error points to a setting of the node's files"}
+	return c.coverFindings(grounds, func(x situation.Situation, of repair.Subject) []checks.Remedy {
+		views := append(slices.Clone(x.NodeViews), x.Snapshot)
+		if remedies := repair.AfterUpgrade(x.Finding, of.Node, views); remedies != nil || !repair.IsConnectionFault(c.problem.Root) {
 			return remedies
 		}
 		return repair.StrayServer(x.Finding, of, views)
 	})
-	if len(steps) > 0 {
-		r.reject("a command makes the same change", func(s advice.Step) bool { return s.Grounds.Basis == advice.OfCheck })
+}
+
+// whyUsualValueSuffices objects to the check's steps, which would find and correct that setting by hand.
+func (k contest) whyUsualValueSuffices(r Repair) string {
+	if r.Grounds.Basis == advice.OfCheck && len(k.ranked.of(advice.UsualValue)) > 0 {
+		return hasSameChange
 	}
-	r.propose(advice.Grounds{Basis: advice.FaultInFile, Evidence: "the error points to a setting of the node's files"}, steps...)
+	return ""
 }
 
 // coverFindings joins the commands for the problem's present findings into one repair.
-func (p planner) coverFindings(repairOf func(situation.Situation) []checks.Remedy) (steps []advice.Step) {
-	for _, f := range p.problem.Findings() {
+func (c Case) coverFindings(g advice.Grounds, remediesFor func(situation.Situation, repair.Subject) []checks.Remedy) (repairs []Repair) {
+	for _, f := range c.problem.Findings() {
 		if !f.Status.Bad() || f.Observation.Over() {
 			continue
 		}
-		x := p.subject.Of(f)
-		switch own := fitRemedies(x, repairOf(x)...); {
-		case !advice.StartsWithCommand(own):
-		case len(steps) == 0:
-			steps = own
+		x := c.subject.Of(f)
+		of := repair.Subject{Component: x.At.Value("component"), Node: x.At.Value("node")}
+		switch own := fitRemedies(x, g, remediesFor(x, of)...); {
+		case !own.hasCommand():
+		case len(repairs) == 0:
+			repairs = own
 		default:
-			steps = advice.Cover(p.subject.At, steps, own)
+			repairs = advice.Cover(c.subject.At, repairs, own)
 		}
 	}
-	return steps
+	return repairs
 }

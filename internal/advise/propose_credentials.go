@@ -15,34 +15,13 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 )
 
-// A linkedDrift is a drift with its link to a problem.
-type linkedDrift struct {
-	drift.Drift
-	link link.Link
-}
-
-// evidence says what differs, and what ties that to the problem.
-func (d linkedDrift) evidence() string { return d.Drift.String() + ", and " + d.link.Reason }
-
-// linked returns those of some drifts that are linked to a problem for a purpose.
-func (r Run) linked(purpose link.Purpose, drifts drift.List, problem diagnose.Problem) []linkedDrift {
-	var linked []linkedDrift
-	failure := problem.Failure()
-	for _, d := range drifts {
-		if l := link.Of(purpose, d, failure, r.Snapshot.At); l.Exists() {
-			linked = append(linked, linkedDrift{d, l})
-		}
-	}
-	return linked
-}
-
-// proposeCredentials proposes one repair for the nodes whose faulty certificates or kubeconfigs explain a problem.
+// replaceCredentials proposes one repair for the nodes whose faulty certificates or kubeconfigs explain a problem.
 // A log line does not name the file, so this cannot be left to the checks.
-func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
+func (c Case) replaceCredentials() []Repair {
+	r, problem := c.run, c.problem
 	var repairs []checks.Remedy
 	var plans []*pki.Plan
 	var evidence string
@@ -71,10 +50,18 @@ func (r Run) proposeCredentials(ps *proposals, problem diagnose.Problem) {
 		signing.Then = len(repairs) > 0
 		repairs = append(repairs, signing)
 	}
-	if len(repairs) > 0 {
-		grounds := advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}
-		ps.addCredentialRepair(grounds, problem.Root, isAboutFile, repairs...)
+	return c.credentialRepair(advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}, isAboutFile, repairs...)
+}
+
+// credentialRepair fits the repair of credentials, unless the root has ended. isAboutFile says that the root is about one of their files.
+func (c Case) credentialRepair(g advice.Grounds, isAboutFile bool, remedies ...checks.Remedy) []Repair {
+	if !isSameFinding(c.subject.Finding, c.problem.Root) {
+		return nil
 	}
+	if isAboutFile {
+		g.Tie = advice.Named
+	}
+	return fitRemedies(c.subject, g, remedies...)
 }
 
 // credentialsByNode returns the faulty certificates and kubeconfigs of each node.
@@ -154,18 +141,16 @@ func (r Run) signByCluster(nodes []string) checks.Remedy {
 
 func byStrength(a, b linkedDrift) int { return cmp.Compare(a.link.Strength, b.link.Strength) }
 
-// proposeSigningKeys proposes to add the missing public keys, for a problem about rejected tokens or about sa.pub.
-func (r Run) proposeSigningKeys(ps *proposals, problem diagnose.Problem) {
-	for _, d := range r.linked(link.RepairCredential, r.Drifts, problem) {
-		if d.Fault.Problem != drift.MissingKeys {
-			continue
+// trustSigningKeys proposes to add the missing public keys, for a problem about rejected tokens or about sa.pub.
+func (c Case) trustSigningKeys() []Repair {
+	for _, d := range c.run.linked(link.RepairCredential, c.run.Drifts, c.problem) {
+		if d.Fault.Problem == drift.MissingKeys {
+			// Unless the root is about the file, the check's steps stay. They are for a leaked key, and for unread nodes.
+			grounds := advice.Grounds{Basis: advice.MissingSigningKey, Evidence: d.evidence()}
+			return c.credentialRepair(grounds, d.link.Strength == link.Named, repair.TrustKeys(*d.Fault.Trust, d.Fault.Visited))
 		}
-		// The check's steps for rejected tokens stay.
-		// They are for a leaked key, and for nodes that the run has not read.
-		isAboutFile := d.link.Strength == link.Named
-		grounds := advice.Grounds{Basis: advice.MissingSigningKey, Evidence: d.evidence()}
-		ps.addCredentialRepair(grounds, problem.Root, isAboutFile, repair.TrustKeys(*d.Fault.Trust, d.Fault.Visited))
 	}
+	return nil
 }
 
 // hasEdit reports whether a remedy has an edit that was made for its finding, and not a template.
@@ -174,38 +159,43 @@ func hasEdit(r checks.Remedy) bool {
 	return r.Action != nil && !isTemplate
 }
 
-// addCredentialRepair adds the repair of credentials. isAboutFile says that the root is about one of their files.
-func (ps *proposals) addCredentialRepair(
-	g advice.Grounds, root checks.Finding, isAboutFile bool, parts ...checks.Remedy,
-) {
-	isEdit := func(r checks.Remedy) bool { return hasEdit(r) && isRepairRemedy(r) }
-	switch {
-	case !isAboutFile && slices.ContainsFunc(ps.remedies(), isEdit):
-		g.Basis = advice.SecondaryCredential // a new certificate might only hide the change that the edit takes back
-	case isAboutFile || link.IsRejection(root):
-		ps.reject("the run knows which credential is faulty, and has a repair for it", anyRemedy)
-	}
-	ps.add(g, parts...)
+func isOfCredential(g advice.Grounds) bool {
+	return g.Basis == advice.FaultyCredential || g.Basis == advice.MissingSigningKey
 }
 
-// rejectNeedlessRenewal rejects a renewal on nodes whose certificates the run has read, and found to be valid.
+// decisiveCredential returns the repair of the credential that the root names, or that explains its rejection. It may be empty.
+func (k contest) decisiveCredential() Repair {
+	return k.ranked.where(func(g advice.Grounds) bool {
+		return isOfCredential(g) && !g.IsSecondary && (g.Tie == advice.Named || link.IsRejection(k.problem.Root))
+	}).leader()
+}
+
+// whyCredentialDecides objects to all steps with weaker evidence than such a credential.
+func (k contest) whyCredentialDecides(r Repair) string {
+	if decisive := k.decisiveCredential(); !decisive.IsEmpty() && r.Grounds.Basis >= advice.OfCheck && r.Grounds.Basis < decisive.Grounds.Basis {
+		return "the run knows which credential is faulty, and has a repair for it"
+	}
+	return ""
+}
+
+// withoutNeedlessRenewal rejects a renewal on nodes whose certificates the run has read, and found to be valid.
 // For example, the API server also logs the expired certificate of a worker or of a user.
-func (p planner) rejectNeedlessRenewal(r *ranking) {
-	if !p.problem.Root.Observation.Logged {
-		return
+func (c Case) withoutNeedlessRenewal(r Repair) (Repair, string) {
+	if !c.problem.Root.Observation.Logged {
+		return r, ""
 	}
 	isInDoubt := func(node string) bool {
-		wasRead := slices.ContainsFunc(append(p.run.nodeViews(), p.run.Snapshot), func(view *collectors.Snapshot) bool {
+		wasRead := slices.ContainsFunc(append(c.run.nodeViews(), c.run.Snapshot), func(view *collectors.Snapshot) bool {
 			n, _ := host.Nodes.One(view)
 			files, _ := host.Named.One(view)
 			isUnread := func(f host.File) bool { return f.Unread != nil }
 			return n.Name == node && len(files.PKI) > 0 && !slices.ContainsFunc(files.PKI, isUnread)
 		})
 		isFault := func(d drift.Drift) bool { return d.Kind == drift.Credential && d.IsOn(node) }
-		return !wasRead || slices.ContainsFunc(p.run.Drifts, isFault)
+		return !wasRead || slices.ContainsFunc(c.run.Drifts, isFault)
 	}
-	r.reject("the run has read the certificates of those nodes, and none has expired", func(s advice.Step) bool {
+	return r.Without(func(s advice.Step) bool {
 		isRenewal := s.Equivalent != nil && s.Equivalent.Kind == edit.Credentials
 		return isRenewal && len(s.Place.Nodes) > 0 && !slices.ContainsFunc(s.Place.Nodes, isInDoubt)
-	})
+	}), "the run has read the certificates of those nodes, and none has expired"
 }

@@ -34,12 +34,11 @@ func TestValidCertificatesAreNotRenewedForAnotherClients(t *testing.T) {
 		"another node was not read":  {[]string{"cp-1", "cp-2"}, nil, true, ""},
 		"a file was not read":        {[]string{"cp-1"}, nil, true, `, "unread": {"what": "ca.crt"}`},
 	} {
-		p := planner{run: Run{Snapshot: withFile(tt.file), Drifts: tt.drifts}}
+		p := Case{run: Run{Snapshot: withFile(tt.file), Drifts: tt.drifts}}
 		p.problem.Root.Observation.Logged = true
 		renewal := advice.Step{Role: checks.Repair, Equivalent: &edit.File{Kind: edit.Credentials}, Place: advice.Place{Nodes: tt.nodes}}
-		r := newRanking([]advice.Step{renewal}, nil)
-		p.rejectNeedlessRenewal(r)
-		if got := len(r.steps) == 1; got != tt.isOffered {
+		left, _ := p.withoutNeedlessRenewal(alone(renewal)[0])
+		if got := !left.IsEmpty(); got != tt.isOffered {
 			t.Errorf("%s: the renewal is offered: got %t, want %t", name, got, tt.isOffered)
 		}
 	}

@@ -24,9 +24,7 @@ func withFilesRestored(s *collectors.Snapshot, p diagnose.Problem, own advice.St
 	for _, f := range files {
 		run.Drifts = append(run.Drifts, drift.OfFile(f))
 	}
-	r := newRanking([]advice.Step{own}, nil)
-	newPlanner(run, p).proposeLinkedChange(r)
-	return r.steps
+	return weighed(newCase(run, p), own)
 }
 
 func TestALinkedFileIsRestoredFirst(t *testing.T) {

@@ -1,7 +1,6 @@
 package advise
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -40,46 +39,92 @@ var heldByRule = []condition.Kind{
 	condition.APFRejecting,
 }
 
-// proposeObjectRevert proposes to take back the change of an API object that the problem is about, or was traced to.
-// The other repairs adapt a workload or a client to the change, or bypass the object.
-func (p planner) proposeObjectRevert(r *ranking) {
-	if revert, found := p.provenRevertOfSubject(); found && !r.hasCommand() {
-		evidence := "the failure points to this change of " + p.subject.Finding.Subject.String()
-		r.promote(advice.Grounds{Basis: advice.ChangedObject, Evidence: evidence}, p.coverRevert(revert)...)
-		return
+// revertChangedObject proposes the revert that evidence supports, if the subject is the change of an object.
+// It can be another finding's, because the diagnosis blames one of an object's differences even without evidence.
+func (c Case) revertChangedObject() []Repair {
+	f := c.subject.Finding
+	if f.Observation.Kind != condition.ConfigChanged {
+		return nil
 	}
-	for _, object := range p.tracedObjects() {
-		grounds := advice.Grounds{Basis: advice.ChangedObject, Evidence: object.evidence(), Tie: object.tie()}
-		if p.proposeUndo(r, *object.Origin, grounds) {
-			break
-		}
-		if relaxation, found := p.relaxationOf(*object.Origin, r); found {
-			r.promote(grounds, relaxation)
-			return
+	grounds := advice.Grounds{Basis: advice.ChangedObject, Evidence: "the failure points to this change of " + f.Subject.String()}
+	for _, remedy := range c.provenRevertsOf(f.Subject) {
+		if revert := c.propose(grounds, remedy); revert.hasCommand() {
+			return c.coverRevert(revert)
 		}
 	}
-	p.proposeBypass(r)
+	return nil
 }
 
-// provenRevertOfSubject returns the revert that evidence supports, if the subject is the change of an object.
-// It can be another finding's, because the diagnosis blames one of an object's differences even without evidence.
-func (p planner) provenRevertOfSubject() (advice.Step, bool) {
-	if p.subject.Finding.Observation.Kind != condition.ConfigChanged {
-		return advice.Step{}, false
-	}
-	for _, remedy := range p.provenRevertsOf(p.subject.Finding.Subject) {
-		if step, applies := p.subject.Step(remedy); applies && step.CanBePasted() {
-			return step, true
+// revertTracedObjects proposes to take back the last change of each object that the problem was traced to.
+// The other repairs adapt a workload or a client to the change, or bypass the object.
+func (c Case) revertTracedObjects() (repairs []Repair) {
+	for _, object := range c.tracedObjects() {
+		if undo, found := c.undoOf(*object.Origin); found {
+			repairs = append(repairs, c.coverRevert(c.propose(object.grounds(advice.TracedObject), undo))...)
 		}
 	}
-	return advice.Step{}, false
+	return repairs
+}
+
+// loosenRule proposes the check's edit of a quota or another rule that was changed just before it began to hold up work.
+func (c Case) loosenRule() (repairs []Repair) {
+	for _, object := range c.tracedObjects() {
+		if !c.holdsWork(*object.Origin) {
+			continue
+		}
+		ofCheck := c.cover(c.repairsOf(c.subject.Finding))
+		if i := slices.IndexFunc(ofCheck, func(r Repair) bool { return changesKind(r.First(), object.Origin.Kind) }); i >= 0 {
+			repairs = append(repairs, advice.NewRepair(object.grounds(advice.TightenedRule), ofCheck[i].Steps...))
+		}
+	}
+	return repairs
+}
+
+// whyObjectStays objects to those three kinds of repairs if one with weaker evidence is better.
+func (k contest) whyObjectStays(r Repair) string {
+	switch r.Grounds.Basis {
+	case advice.ChangedObject, advice.TightenedRule:
+		if k.ranked.withoutObjectReverts().hasCommand() {
+			return hasOwnCommand
+		}
+	case advice.TracedObject:
+		return k.whyTracedObjectStays(r.First(), *r.Grounds.Change.Origin)
+	}
+	return ""
+}
+
+func (k contest) whyTracedObjectStays(undo advice.Step, o origin.Origin) string {
+	others := k.ranked.withoutObjectReverts()
+	isRecorded := edit.RevertOf(undo.Action) != nil
+	// The repair of a node was tried on the model of the scheduler.
+	isLastResort := deletesObject(undo.Action) || undo.Cost.GivesUp != "" || o.Kind == "Node"
+	switch {
+	case isRecorded && !isLastResort:
+	case others.has(func(s advice.Step) bool { return changesKind(s, o.Kind) }):
+		return "another repair changes the " + o.Kind + ", and loses less"
+	case isRecorded, !isNewExtension(o):
+	case k.problem.Status() != checks.Critical:
+		return "only an outage justifies that deletion"
+	case others.has(func(s advice.Step) bool { return isRepair(s) && s.CanBePasted() }):
+		return "another repair has a ready command, and keeps the object"
+	}
+	return ""
+}
+
+// whyAnotherObject objects to all of them but the best.
+func (k contest) whyAnotherObject(r Repair) string {
+	bases := []advice.Basis{advice.ChangedObject, advice.TracedObject, advice.TightenedRule}
+	if slices.Contains(bases, r.Grounds.Basis) && r.Grounds != k.ranked.of(bases...)[0].Grounds {
+		return "another repair takes back a change of an object, with as much evidence"
+	}
+	return ""
 }
 
 // provenRevertsOf returns the reverts of an object that any finding offers, and that evidence ties to a failure.
-func (p planner) provenRevertsOf(object condition.Ref) []checks.Remedy {
+func (c Case) provenRevertsOf(object condition.Ref) []checks.Remedy {
 	var proven []checks.Remedy
-	for _, d := range drift.OfObjects(p.run.Findings...) {
-		if d.IsOf(object) && isProven(d, p.run.Findings) {
+	for _, d := range drift.OfObjects(c.run.Findings...) {
+		if d.IsOf(object) && isProven(d, c.run.Findings) {
 			proven = append(proven, *d.Remedy)
 		}
 	}
@@ -87,22 +132,22 @@ func (p planner) provenRevertsOf(object condition.Ref) []checks.Remedy {
 }
 
 // tracedObjects returns the objects that the problem was traced to, and that were changed just before it began.
-func (p planner) tracedObjects() []linkedDrift {
+func (c Case) tracedObjects() []linkedDrift {
 	isPlain := func(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
 	var traced drift.List
-	for _, o := range p.run.Origins[diagnose.Hop{Check: p.problem.Root.Check, Target: p.problem.Root.Target}] {
+	for _, o := range c.run.Origins[diagnose.Hop{Check: c.problem.Root.Check, Target: c.problem.Root.Target}] {
 		fitsCommand := isPlain(o.Name) && (o.Namespace == "" || isPlain(o.Namespace))
-		if fitsCommand && !p.isBystander(o) && !p.isOnlyNamedByEvents(o) {
+		if fitsCommand && !c.isBystander(o) && !c.isOnlyNamedByEvents(o) {
 			traced = append(traced, drift.OfOrigin(o))
 		}
 	}
-	return p.run.linked(link.RevertTracedObject, traced, p.problem)
+	return c.run.linked(link.RevertTracedObject, traced, c.problem)
 }
 
 // isBystander reports whether an origin is another webhook configuration than the one that the subject is about.
 // Those of one product fail together, and the repair belongs to the one that the cause names.
-func (p planner) isBystander(o origin.Origin) bool {
-	subject := p.subject.Finding.Subject
+func (c Case) isBystander(o origin.Origin) bool {
+	subject := c.subject.Finding.Subject
 	isWebhooks := func(kind string) bool { return strings.HasSuffix(kind, "WebhookConfiguration") }
 	isSubject := o.Kind == string(subject.Kind) && o.Name == subject.Name
 	return isWebhooks(o.Kind) && isWebhooks(string(subject.Kind)) && !isSubject
@@ -110,7 +155,7 @@ func (p planner) isBystander(o origin.Origin) bool {
 
 // isOnlyNamedByEvents reports whether an origin is a webhook or a policy that nothing but Events ties to the problem.
 // A tenant can write an Event with any message and any time, and must not choose the admission control to remove.
-func (p planner) isOnlyNamedByEvents(o origin.Origin) bool {
+func (c Case) isOnlyNamedByEvents(o origin.Origin) bool {
 	isAdmission := strings.HasSuffix(o.Kind, "WebhookConfiguration") || strings.Contains(o.Kind, "AdmissionPolicy")
 	restsOnEvents := func(f checks.Finding) bool {
 		return slices.ContainsFunc(f.Evidence, func(e checks.Evidence) bool {
@@ -121,95 +166,50 @@ func (p planner) isOnlyNamedByEvents(o origin.Origin) bool {
 		namesSome := len(f.Values(condition.Webhook))+len(f.Values(condition.Policy)) > 0
 		return namesSome && !restsOnEvents(f)
 	}
-	return isAdmission && restsOnEvents(p.problem.Root) && !slices.ContainsFunc(p.problem.Findings(), confirms)
+	return isAdmission && restsOnEvents(c.problem.Root) && !slices.ContainsFunc(c.problem.Findings(), confirms)
 }
 
 // holdsWork reports whether the subject is about work that an origin's change of a rule can reject or delay.
-func (p planner) holdsWork(o origin.Origin) bool {
-	isHeld := slices.Contains(heldByRule, p.subject.Finding.Observation.Kind)
+func (c Case) holdsWork(o origin.Origin) bool {
+	isHeld := slices.Contains(heldByRule, c.subject.Finding.Observation.Kind)
 	return isHeld && slices.Contains(ruleChanges[o.Kind], o.Action)
 }
 
-// relaxationOf returns the step that loosens a changed rule, if the best repair so far has no command.
-func (p planner) relaxationOf(o origin.Origin, r *ranking) (advice.Step, bool) {
-	i := slices.IndexFunc(r.steps, func(s advice.Step) bool { return changesKind(s, o.Kind) && !s.Then })
-	if i < 0 || !p.holdsWork(o) || r.hasCommand() {
-		return advice.Step{}, false
-	}
-	return r.steps[i], true
+// isNewExtension reports whether an origin is a new webhook configuration, policy binding or APIService.
+func isNewExtension(o origin.Origin) bool {
+	return o.Action == origin.Created && setup.LostByDeleting(o.Kind) != ""
 }
 
-// proposeUndo proposes to take back the last change of an origin. It reports whether that step now ranks first.
-func (p planner) proposeUndo(r *ranking, o origin.Origin, grounds advice.Grounds) bool {
-	undo, objection, found := p.undoOf(o, r)
-	if !found {
-		return false
-	}
-	step, applies := p.subject.Step(undo)
-	if !applies {
-		return false
-	}
-	if objection != "" {
-		r.decline(grounds, step, objection)
-		return false
-	}
-	if best, _ := r.bestRepair(); wakesController(best) { // the workload can comply, so the rule is only the second choice
-		grounds.Basis = advice.OfCheck
-	}
-	r.promote(grounds, p.coverRevert(step)...)
-	return true
-}
-
-// undoOf returns the remedy that takes back the last change of an origin. If objection is not empty, it says why the
-// repairs so far are better.
-func (p planner) undoOf(o origin.Origin, r *ranking) (undo checks.Remedy, objection string, found bool) {
+// undoOf returns the remedy that takes back the last change of an origin.
+func (c Case) undoOf(o origin.Origin) (undo checks.Remedy, found bool) {
 	_, isRule := ruleChanges[o.Kind]
-	if isRule && !p.holdsWork(o) {
-		return checks.Remedy{}, "", false
+	if isRule && !c.holdsWork(o) {
+		return checks.Remedy{}, false
 	}
-	if slices.ContainsFunc(r.steps, func(s advice.Step) bool { return changesKind(s, o.Kind) }) {
-		objection = "another repair changes the " + o.Kind + ", and loses less"
+	if recorded, isRecorded := c.recordedRevert(refOf(o)); isRecorded {
+		return recorded, true
 	}
-	if recorded, isRecorded := p.recordedRevert(refOf(o)); isRecorded {
-		// The repair of a node was tried on the model of the scheduler.
-		deletes := recorded.Action.(*edit.Object).Changes[0].Op == edit.Delete
-		if isLastResort := deletes || recorded.Cost.GivesUp != "" || o.Kind == "Node"; !isLastResort {
-			objection = ""
-		}
-		return recorded, objection, true
-	}
-	switch lost := setup.LostByDeleting(o.Kind); {
-	case lost != "" && o.Action == origin.Created:
+	switch {
+	case isNewExtension(o):
 		undo = deletionOf(o)
 		undo.Unless = "you can make that " + o.Kind + " work now"
-		undo.Cost.GivesUp = lost
-		return undo, cmp.Or(objection, p.whyKeepObject(r)), true
+		undo.Cost.GivesUp = setup.LostByDeleting(o.Kind)
 	case !isRule:
-		return checks.Remedy{}, "", false
+		return checks.Remedy{}, false
 	case o.Action == origin.Created:
 		undo = deletionOf(o)
 		undo.If = "the new " + o.Kind + " is stricter than intended"
 		undo.Cost.GivesUp = "the protection that the " + o.Kind + " provides"
-		return undo, objection, true
+	default:
+		undo = manualRevertOf(o)
 	}
-	return manualRevertOf(o), objection, true
-}
-
-// whyKeepObject says why a new webhook, policy binding or APIService is not deleted, or returns "".
-func (p planner) whyKeepObject(r *ranking) string {
-	switch {
-	case p.problem.Status() != checks.Critical:
-		return "only an outage justifies that deletion"
-	case slices.ContainsFunc(r.steps, func(s advice.Step) bool { return isRepair(s) && s.CanBePasted() }):
-		return "another repair has a ready command, and keeps the object"
-	}
-	return ""
+	return undo, true
 }
 
 // recordedRevert returns the remedy that restores an object to its state in the last healthy run, if
 // evidence supports it.
-func (p planner) recordedRevert(object condition.Ref) (checks.Remedy, bool) {
-	for _, remedy := range p.provenRevertsOf(object) {
+func (c Case) recordedRevert(object condition.Ref) (checks.Remedy, bool) {
+	for _, remedy := range c.provenRevertsOf(object) {
 		if revert := edit.RevertOf(remedy.Action); !revert.IsUnsafe() && revert.Source == healthy.Source {
 			return remedy, true
 		}

@@ -52,9 +52,7 @@ func TestARecentChangeIsTakenBackFirst(t *testing.T) {
 		}
 		other := advice.Step{Role: checks.Repair, Action: &edit.Object{Resource: tt.repaired}}
 		other.Line.Text, other.Line.Editor = "other", tt.repaired == ""
-		r := newRanking([]advice.Step{other}, nil)
-		newPlanner(run, diagnose.Problem{Root: root}).proposeObjectRevert(r)
-		if got := r.steps[0].Line.Text; !strings.HasSuffix(got, tt.want) {
+		if got := weighed(newCase(run, diagnose.Problem{Root: root}), other)[0].Line.Text; !strings.HasSuffix(got, tt.want) {
 			t.Errorf("%+v: got %q", tt, got)
 		}
 	}
@@ -80,9 +78,8 @@ func TestAnEventAloneRemovesNoAdmissionControl(t *testing.T) {
 			"both":                         {diagnose.Problem{Root: event, Siblings: []checks.Finding{status}}, true},
 		} {
 			created := origin.Origin{Kind: kind, Name: "a", Action: origin.Created, Time: now.Add(-time.Minute)}
-			r := newRanking(nil, nil)
-			newPlanner(Run{Snapshot: snapshot, Origins: map[diagnose.Hop][]origin.Origin{{}: {created}}}, tt.problem).proposeObjectRevert(r)
-			if got := len(r.steps) > 0; got != tt.want {
+			run := Run{Snapshot: snapshot, Origins: map[diagnose.Hop][]origin.Origin{{}: {created}}}
+			if got := len(weighed(newCase(run, tt.problem))) > 0; got != tt.want {
 				t.Errorf("%s, %s: got a repair: %v, want %v", kind, name, got, tt.want)
 			}
 		}
@@ -108,9 +105,8 @@ func TestARevertCoversTheOtherObjectsOfItsProblem(t *testing.T) {
 	}
 	hop := diagnose.Hop{Target: failures[0].Target}
 	run.Origins = map[diagnose.Hop][]origin.Origin{hop: {{Kind: kind, Name: "a", Action: origin.Written, Time: now.Add(-time.Minute)}}}
-	r := newRanking(nil, nil)
-	newPlanner(run, diagnose.Problem{Root: failures[0], Siblings: failures[1:]}).proposeObjectRevert(r)
-	if len(r.steps) != 2 || !r.steps[1].Then || !strings.HasSuffix(r.steps[1].Line.Text, "configuration/b --set port=443") {
-		t.Errorf("got %+v, want the reverts of a and b as one repair", r.steps)
+	steps := weighed(newCase(run, diagnose.Problem{Root: failures[0], Siblings: failures[1:]}))
+	if len(steps) != 2 || !steps[1].Then || !strings.HasSuffix(steps[1].Line.Text, "configuration/b --set port=443") {
+		t.Errorf("got %+v, want the reverts of a and b as one repair", steps)
 	}
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
@@ -59,9 +61,8 @@ func TestALinkedSettingIsRevertedFirst(t *testing.T) {
 		own := advice.Step{What: "own", Role: checks.Repair}
 		own.Line.Text = tt.command
 		run := Run{Snapshot: snapshot, Findings: tt.changes, Drifts: judge.DriftsIn(tt.changes)}
-		r := newRanking([]advice.Step{own}, nil)
-		named := newPlanner(run, problem).proposeLinkedChange(r)
-		steps := r.steps
+		steps := weighed(newCase(run, problem), own)
+		named := revertedSettings(newCase(run, problem).weigh(alone(own), situation.Refusals{}).ranked)
 		if got := steps[0].What; got != tt.want || len(named) != len(steps)-1 {
 			t.Errorf("%s: got %q first, and %d changes for %d steps; want %q", name, got, len(named), len(steps), tt.want)
 		}
@@ -97,9 +98,9 @@ func TestOneMistakeIsRevertedWhereverItFails(t *testing.T) {
 		changed("other-value", "proxy"), failing("other-value", condition.CertNameMismatch),
 	}
 	run := Run{Snapshot: snapshot, Findings: findings, Checks: []*checks.Check{{ID: "drift"}}}
-	p := newPlanner(run, diagnose.Problem{Root: findings[0], Symptoms: []diagnose.Symptom{{Finding: findings[1]}}, Confidence: diagnose.Confirmed})
+	p := newCase(run, diagnose.Problem{Root: findings[0], Symptoms: []diagnose.Symptom{{Finding: findings[1]}}, Confidence: diagnose.Confirmed})
 	var got []string
-	for _, step := range p.cover(p.stepsOf(findings[0])) {
+	for _, step := range advice.Flatten(p.cover(p.repairsOf(findings[0]))) {
 		got = append(got, step.What)
 	}
 	if want := []string{"blamed", "alike"}; !slices.Equal(got, want) {
@@ -118,11 +119,12 @@ func TestAWebhookKeepsItsRepairIfTheCauseHasNone(t *testing.T) {
 	webhook := checks.Finding(*v.Observes(condition.WebhookBackendMissing).OnlyRemedy(
 		checks.Remedy{Title: "bypass it", Action: bypass, Risk: checks.Disruptive}, checks.Remedy{Title: "delete it", Action: deletion, Risk: checks.Disruptive}))
 	run := Run{Snapshot: snapshot, Findings: []checks.Finding{node, webhook}, Checks: []*checks.Check{{ID: "node"}, {ID: "webhook"}}}
-	p := newPlanner(run, diagnose.Problem{Root: node, Symptoms: []diagnose.Symptom{{Finding: webhook}}})
-	r := newRanking(nil, nil)
-	p.proposeRelief(r)
-	p.proposeRelief(r) // there is a command now
-	if got := r.steps; len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
+	p := newCase(run, diagnose.Problem{Root: node, Symptoms: []diagnose.Symptom{{Finding: webhook}}})
+	uncordon := advice.Step{What: "uncordon", Role: checks.Repair, Line: command.Line{Text: "kubectl uncordon a"}}
+	if got := weighed(p, uncordon); len(got) != 1 || got[0].What != "uncordon" {
+		t.Errorf("got %+v, want only the command for the cause", got)
+	}
+	if got := weighed(p); len(got) != 1 || got[0].What != "bypass it" || !got[0].Conditional() {
 		t.Errorf("got %+v, want the bypass on a condition", got)
 	}
 }
@@ -151,9 +153,9 @@ func TestOneMistakeIsRevertedInEveryFileOfANode(t *testing.T) {
 		}
 	}
 	run := Run{Snapshot: snapshot, Findings: findings, Checks: []*checks.Check{{ID: "drift"}}}
-	p := newPlanner(run, diagnose.Problem{Root: findings[0], Symptoms: []diagnose.Symptom{{Finding: findings[1]}}, Confidence: diagnose.Confirmed})
+	p := newCase(run, diagnose.Problem{Root: findings[0], Symptoms: []diagnose.Symptom{{Finding: findings[1]}}, Confidence: diagnose.Confirmed})
 	var got []string
-	for i, step := range p.cover(p.stepsOf(findings[0])) {
+	for i, step := range advice.Flatten(p.cover(p.repairsOf(findings[0]))) {
 		if got = append(got, step.What); step.Then != (i > 0) {
 			t.Errorf("%q is no part of the first repair", step.What)
 		}

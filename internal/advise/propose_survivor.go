@@ -12,28 +12,36 @@ import (
 // lostMemberData are the causes for which a member cannot return with its own data.
 var lostMemberData = []condition.Kind{condition.DataCorrupt, condition.DataLost, condition.MembershipMismatch}
 
-// proposeSurvivor proposes to recover from a running member, if the loss of the others' data has cost the quorum.
+// recoverFromSurvivor proposes to recover from a running member, if the loss of the others' data has cost the quorum.
 // The checks of a damaged node see only that node, so they offer a snapshot, which would lose the writes since.
-func (p planner) proposeSurvivor(r *ranking) {
-	if !slices.Contains(lostMemberData, p.problem.Condition) || p.subject.Finding.Has(condition.Split) {
-		return
+func (c Case) recoverFromSurvivor() []Repair {
+	if !slices.Contains(lostMemberData, c.problem.Condition) || c.subject.Finding.Has(condition.Split) {
+		return nil
 	}
-	restores := func(s advice.Step) bool { return isRepair(s) && s.Line.Effect == effect.Restore }
-	for _, f := range p.run.Findings {
+	for _, f := range c.run.Findings {
 		lacksQuorum := f.Status.Bad() && f.Observation.ShowsLostQuorum()
-		if !lacksQuorum || etcd.MarkedStore(f.Marks) != etcd.MarkedStore(p.subject.Finding.Marks) {
+		if !lacksQuorum || etcd.MarkedStore(f.Marks) != etcd.MarkedStore(c.subject.Finding.Marks) {
 			continue
 		}
-		for _, step := range p.stepsOf(f) {
-			isElsewhere := len(step.Place.Nodes) == 1 && step.Place.Nodes[0] != p.subject.At.Value("node")
-			if restores(step) && step.CanBePasted() && !step.Then && isElsewhere {
+		for _, r := range c.repairsOf(f) {
+			step := r.First()
+			isElsewhere := len(step.Place.Nodes) == 1 && step.Place.Nodes[0] != c.subject.At.Value("node")
+			if restores(step) && step.CanBePasted() && isElsewhere {
 				evidence := "the member on " + step.Place.Nodes[0] + " still runs"
-				r.reject(evidence+", and probably has newer data", func(s advice.Step) bool {
-					return restores(s) && !s.CanBePasted() // a snapshot that was found stays as the second choice, with its age
-				})
-				r.propose(advice.Grounds{Basis: advice.SurvivingMember, Evidence: evidence}, step)
-				return
+				return []Repair{advice.NewRepair(advice.Grounds{Basis: advice.SurvivingMember, Evidence: evidence}, step)}
 			}
 		}
 	}
+	return nil
+}
+
+func restores(s advice.Step) bool { return isRepair(s) && s.Line.Effect == effect.Restore }
+
+// whySnapshotIsOlder objects to a restore beside the recovery from a running member.
+// A snapshot that was found stays as the second choice, with its age.
+func (k contest) whySnapshotIsOlder(r Repair) string {
+	if survivor := k.ranked.of(advice.SurvivingMember); len(survivor) > 0 && restores(r.First()) && !r.First().CanBePasted() {
+		return survivor[0].Grounds.Evidence + ", and probably has newer data"
+	}
+	return ""
 }

@@ -50,7 +50,7 @@ type RevertOptions struct {
 func Reverts(run Run, o RevertOptions) []Revert {
 	list := revertList{logins: run.Logins, localNode: o.LocalNode}
 	for _, f := range slices.Concat(run.Findings, o.Dropped) {
-		for _, remedy := range run.proposalsFor(f, run.problemCausedBy(f)).remedies() {
+		for _, remedy := range remediesOf(run.proposalsFor(f, run.problemCausedBy(f)).kept) {
 			if edit.RevertOf(remedy.Action) != nil {
 				list.add(remedy, cmp.Or(remedy.On, f.Target.Node), describeRevert(remedy, f))
 			}

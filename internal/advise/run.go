@@ -63,7 +63,7 @@ type Run struct {
 // StepsFor returns the steps for the remedies of a finding that is not part of the diagnosis, such as an
 // upgrade blocker.
 func (r Run) StepsFor(f checks.Finding, remedies []checks.Remedy) []advice.Step {
-	return fitRemedies(r.seenFrom(f).Of(f), remedies...)
+	return advice.Flatten(fitRemedies(r.seenFrom(f).Of(f), advice.Grounds{}, remedies...))
 }
 
 // check returns the check with an ID, or nil if the run does not have it.

@@ -27,23 +27,16 @@ func firstChoiceFor(s advice.Step) string {
 
 func isSecondChoice(s advice.Step) bool { return firstChoiceFor(s) != "" }
 
-// demoteSecondChoice puts another repair first if the best one is a second choice.
-func (p planner) demoteSecondChoice(r *ranking) {
-	best, _ := r.bestRepair()
-	if !isSecondChoice(best) {
-		return
+// withFirstChoice puts another repair first if the best one is a second choice.
+func (c Case) withFirstChoice(ranked ranking) ranking {
+	if !isSecondChoice(ranked.best()) {
+		return ranked
 	}
-	var parts []advice.Step
-	from := slices.IndexFunc(r.steps, func(s advice.Step) bool { return isRepair(s) && !s.Then && !isSecondChoice(s) })
-	if from >= 0 {
-		to := from + 1
-		for to < len(r.steps) && r.steps[to].Then {
-			to++
-		}
-		parts = slices.Clone(r.steps[from:to])
-		r.steps = slices.Delete(r.steps, from, to)
-	} else if step, applies := p.subject.Step(checks.Remedy{Title: firstChoiceFor(best), Risk: checks.Disruptive}); applies {
-		parts = append(parts, step)
+	at := slices.IndexFunc(ranked, Repair.IsChange)
+	i := slices.IndexFunc(ranked, func(r Repair) bool { return r.IsChange() && !isSecondChoice(r.First()) })
+	if i < 0 {
+		byHand := c.propose(advice.Grounds{}, checks.Remedy{Title: firstChoiceFor(ranked.best()), Risk: checks.Disruptive})
+		return slices.Concat(ranked[:at], byHand, ranked[at:])
 	}
-	r.steps = slices.Insert(r.steps, slices.IndexFunc(r.steps, isSecondChoice), parts...)
+	return slices.Concat(ranked[:at], ranked[i:i+1], ranked[at:i], ranked[i+1:])
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
@@ -16,7 +17,7 @@ import (
 func TestASecondChoiceNeverComesFirst(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	run := Run{Snapshot: collectors.Collect(t.Context(), capture.NewScript(now, 0), now, 0, collectors.Options{}).Snapshot}
-	p := newPlanner(run, diagnose.Problem{})
+	p := newCase(run, diagnose.Problem{})
 	byHand := checks.Remedy{Title: "comply", Risk: checks.Disruptive}
 	relax := checks.Remedy{Title: "relax", Risk: checks.Disruptive, Cost: effect.Cost{Undo: effect.Journal}, Action: &edit.Object{
 		Resource: "namespace", Name: "shop",
@@ -31,9 +32,8 @@ func TestASecondChoiceNeverComesFirst(t *testing.T) {
 		"it has the better evidence": {[]checks.Remedy{relax, byHand}, []string{"comply", "relax"}},
 		"it is the only proposal":    {[]checks.Remedy{release}, []string{"get the controller that owns the finalizer running again", "release"}},
 	} {
-		r := newRanking(fitRemedies(p.subject, tt.remedies...), nil)
-		p.demoteSecondChoice(r)
-		steps := Choice{Certainty: Located, Urgent: true, Options: r.steps}.Steps()
+		options := p.withFirstChoice(fitRemedies(p.subject, advice.Grounds{}, tt.remedies...))
+		steps := advice.Flatten(Choice{Certainty: Located, Urgent: true, Options: options}.Chosen())
 		var got []string
 		for _, s := range steps {
 			got = append(got, s.What)

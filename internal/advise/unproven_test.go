@@ -6,6 +6,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
@@ -24,24 +25,24 @@ func TestARevertThatRestsOnTimeAloneIsUnproven(t *testing.T) {
 		effect   condition.Kind
 		isBlamed bool
 		step     advice.Step
+		grounds  advice.Grounds
 		want     bool
 	}{
 		"it was only changed before the failure": {effect: condition.EtcdSlow, step: advice.Step{Action: revert}, want: true},
 		"the diagnosis has evidence against it":  {effect: condition.EtcdSlow, step: advice.Step{Action: revert}, isBlamed: true},
 		"its program has not run since":          {effect: condition.ProcessDown, step: advice.Step{Action: revert}},
 		"another change fits only in time": {effect: condition.ProcessDown, want: true,
-			step: advice.Step{Action: revert, Grounds: advice.Grounds{Basis: advice.LinkedChange, Tie: advice.Circumstantial}}},
+			step: advice.Step{Action: revert}, grounds: advice.Grounds{Basis: advice.LinkedChange, Change: new(drift.Drift), Tie: advice.Circumstantial}},
 		"an error names another change": {effect: condition.EtcdSlow,
-			step: advice.Step{Action: revert, Grounds: advice.Grounds{Basis: advice.LinkedChange, Tie: advice.Named}}},
+			step: advice.Step{Action: revert}, grounds: advice.Grounds{Basis: advice.LinkedChange, Change: new(drift.Drift), Tie: advice.Named}},
 		"a whole rollout goes back": {effect: condition.ProcessDown, want: true,
 			step: advice.Step{Action: &edit.Object{Changes: []edit.Change{{Op: edit.RollBack}}}}},
 		"the step is no revert": {effect: condition.EtcdSlow, step: advice.Step{Action: &edit.File{Kind: edit.Manifest}}},
 	} {
 		effect := on(checks.Critical, tt.effect)
 		problem := diagnose.Problem{Root: change, Symptoms: []diagnose.Symptom{{Finding: effect}}, IsChangeProven: tt.isBlamed}
-		r := newRanking([]advice.Step{tt.step}, nil)
-		newPlanner(emptyRun(t, change, effect), problem).markUnproven(r)
-		if got := r.steps[0].IsUnproven; got != tt.want {
+		marked := newCase(emptyRun(t, change, effect), problem).markUnproven([]Repair{advice.NewRepair(tt.grounds, tt.step)})
+		if got := marked[0].First().IsUnproven; got != tt.want {
 			t.Errorf("%s: got unproven=%t, want %t", name, got, tt.want)
 		}
 	}

@@ -51,26 +51,26 @@ func (a Awaited) Excludes(affected impact.Affected) bool {
 }
 
 // verifyStep returns the run of ktriage doctor that would find the problem again.
-func (p planner) verifyStep() advice.Step {
-	at := p.subject.At
+func (c Case) verifyStep() advice.Step {
+	at := c.subject.At
 	verify := Verification
-	if awaited, isNeeded := p.awaited(); isNeeded {
+	if awaited, isNeeded := c.awaited(); isNeeded {
 		verify.Command += " --wait-for " + awaited.String()
 	}
-	isOfNode := p.subject.Finding.Target.Component == collectors.Host
-	if c := p.check; c != nil {
-		if c.Deep {
+	isOfNode := c.subject.Finding.Target.Component == collectors.Host
+	if check := c.check; check != nil {
+		if check.Deep {
 			verify.Command += " --deep"
 		}
-		if c.Logged && !at.Kind.Managed() && !at.Kind.Podless() {
+		if check.Logged && !at.Kind.Managed() && !at.Kind.Podless() {
 			verify.Command += " --logs"
 		}
-		isOfNode = isOfNode || slices.Contains(c.Needs, collectors.Any(inventory.Files))
+		isOfNode = isOfNode || slices.Contains(check.Needs, collectors.Any(inventory.Files))
 	}
 	switch {
-	case p.run.Views != nil:
-		verify.Command += " " + p.run.sshFlag()
-	case !p.run.IsLive && isOfNode:
+	case c.run.Views != nil:
+		verify.Command += " " + c.run.sshFlag()
+	case !c.run.IsLive && isOfNode:
 		// A live run is repeated where it ran. What a capture saw on a node needs a run on that node.
 		verify.On = at.Value("node")
 	}
@@ -80,10 +80,10 @@ func (p planner) verifyStep() advice.Step {
 
 // awaited returns what the verification waits for if the run has warnings that the repair leaves as they are.
 // Without such warnings, the verification has to find no problem at all.
-func (p planner) awaited() (awaited Awaited, isNeeded bool) {
-	repaired := p.subject.Finding.Check
-	inNamespace := Awaited{Check: repaired, Namespace: p.problem.Impact.Namespace}
-	for _, other := range p.run.Diagnosis.Problems {
+func (c Case) awaited() (awaited Awaited, isNeeded bool) {
+	repaired := c.subject.Finding.Check
+	inNamespace := Awaited{Check: repaired, Namespace: c.problem.Impact.Namespace}
+	for _, other := range c.run.Diagnosis.Problems {
 		if other.Status() != checks.Warning {
 			continue
 		}
@@ -91,7 +91,7 @@ func (p planner) awaited() (awaited Awaited, isNeeded bool) {
 			return inNamespace, true
 		}
 		isOfSameCheck := func(f checks.Finding) bool { return f.Check == other.Root.Check }
-		if !slices.ContainsFunc(p.problem.Findings(), isOfSameCheck) {
+		if !slices.ContainsFunc(c.problem.Findings(), isOfSameCheck) {
 			isNeeded = true
 		}
 	}

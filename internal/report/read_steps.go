@@ -30,11 +30,13 @@ func (p Problem) oldSteps(verify Remedy) (chosen []Remedy) {
 		all[0].Title = advise.Narrowing + ", " + all[0].Title
 	}
 	c := advise.Choice{Certainty: advise.CertaintyOf(p.Confidence), Verify: oldStep(verify)}
+	var options []advice.Step
 	for _, r := range all {
-		c.Options = append(c.Options, oldStep(r))
+		options = append(options, oldStep(r))
 	}
+	c.Options = advice.Group(options)
 	all = append(all, verify)
-	for _, s := range c.Steps() {
+	for _, s := range advice.Flatten(c.Chosen()) {
 		r := all[slices.IndexFunc(all, func(r Remedy) bool { return r.Title == s.What && r.Command == s.Line.Text })]
 		r.Role, r.Manual = s.Role, s.Flagged
 		chosen = append(chosen, r)

@@ -8,29 +8,21 @@ import (
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
-	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 )
 
-// WithAlarmDisarmed completes the revert of a setting that has made etcd raise NOSPACE, such as a quota that was too small.
+// Disarm returns the step that ends the NOSPACE alarm of a problem, if it has one and the step is allowed.
 // The recipe refuses beside another alarm, which this run may not have been able to see.
-func (x Situation) WithAlarmDisarmed(steps []advice.Step, p diagnose.Problem) []advice.Step {
+func (x Situation) Disarm(p diagnose.Problem) []advice.Step {
 	isNoSpace := func(f checks.Finding) bool { return f.Observation.Kind == condition.NoSpaceAlarm && f.Status.Bad() }
-	revert := slices.IndexFunc(steps, func(s advice.Step) bool { return edit.RevertOf(s.Action) != nil })
-	if revert < 0 || !slices.ContainsFunc(p.Findings(), isNoSpace) || x.hasOtherAlarm() {
-		return steps
+	if !slices.ContainsFunc(p.Findings(), isNoSpace) || x.hasOtherAlarm() {
+		return nil
 	}
-	end := revert + 1
-	for end < len(steps) && steps[end].Then {
-		end++
+	allowed, _ := x.Steps([]checks.Remedy{etcdchecks.DisarmAlarm})
+	if len(allowed) != 1 || allowed[0].Line.Effect != etcdchecks.DisarmAlarm.Effect {
+		return nil
 	}
-	disarm := etcdchecks.DisarmAlarm
-	allowed, _ := x.Steps([]checks.Remedy{disarm})
-	if len(allowed) != 1 || allowed[0].Line.Effect != disarm.Effect {
-		return steps
-	}
-	allowed[0].Then = true
-	return slices.Insert(slices.Clone(steps), end, allowed[0])
+	return allowed
 }
 
 func (x Situation) hasOtherAlarm() bool {

@@ -18,51 +18,50 @@ type Refusals struct {
 
 // Steps returns the steps for the remedies that the evidence allows.
 func (x Situation) Steps(remedies []checks.Remedy) ([]advice.Step, Refusals) {
-	return x.Fit(advice.Propose(advice.Grounds{}, remedies...))
+	repairs, refusals := x.Fit(advice.Propose(advice.Grounds{}, remedies...))
+	return advice.Flatten(repairs), refusals
 }
 
-// Fit returns the steps for the proposals that the evidence allows, in the order of the proposals.
-func (x Situation) Fit(proposals []advice.Proposal) ([]advice.Step, Refusals) {
+// Fit returns the repairs for the proposals that the evidence allows, in the order of the proposals.
+// A remedy with Then becomes a further step of the repair before it.
+func (x Situation) Fit(proposals []advice.Proposal) ([]advice.Repair, Refusals) {
 	e := runEvidence(x.Snapshot, x.Findings, x.Finding, x.At.Known["component"])
 	if x.isAboutLoneMember(e) {
 		e.Alone = true
 		e.Stopped = x.LoneMember.IsStopped
 	}
-	f := fitting{Situation: x, evidence: e, conditions: decided(x.Snapshot, x.Findings, x.Finding, e)}
+	f := fitting{Situation: x, evidence: e, conditions: decided(x.Snapshot, x.Findings, x.Finding, e), open: -1}
 	for _, p := range proposals {
 		f.add(p)
 	}
-	kept := withoutManualForms(f.steps, f.withheld)
-	for _, s := range f.steps {
-		if !slices.ContainsFunc(kept, s.IsSameAs) {
-			f.reject(s, "it would make a rejected repair by hand, without its guards")
+	kept := withoutManualForms(f.repairs, f.withheld)
+	for _, r := range f.repairs {
+		if isManualForm(r.First(), f.withheld) {
+			f.reject(r.First(), r.Grounds, "it would make a rejected repair by hand, without its guards")
 		}
 	}
-	steps := f.withLooks(withoutBareRestore(kept))
-	refusals := Refusals{Rejected: f.rejected, Vetoes: vetoesToReport(steps, f.withheld)}
-	if x.At.Kind.Managed() && len(proposals) > 0 && len(steps) == 0 {
-		steps = append(steps, x.supportStep())
+	repairs := f.withLooks(withoutBareRestore(kept))
+	refusals := Refusals{Rejected: f.rejected, Vetoes: vetoesToReport(advice.Flatten(repairs), f.withheld)}
+	if x.At.Kind.Managed() && len(proposals) > 0 && len(repairs) == 0 {
+		repairs = append(repairs, advice.NewRepair(advice.Grounds{}, x.supportStep()))
 	}
-	return steps, refusals
+	return repairs, refusals
 }
 
-// A fitting turns proposals into steps, one at a time.
+// A fitting turns proposals into repairs, one at a time.
 type fitting struct {
 	Situation
 	evidence recovery.RunEvidence
 	// conditions are those of remedies that the run can decide, with their values.
 	conditions map[effect.When]bool
 
-	steps    []advice.Step
+	repairs  []advice.Repair
 	withheld []withheldStep
 	rejected []advice.Rejection
 	// looks get the evidence that withheld steps lack.
-	looks []advice.Step
-
-	// isRepairOffered says that the last repair was accepted, so that a remedy with Then can complete it.
-	isRepairOffered bool
-	// repairStart is the index of that repair in steps, or 0 if an earlier step has its command.
-	repairStart int
+	looks []advice.Repair
+	// open is the index of the repair that a remedy with Then completes. It is -1 if that repair was not accepted.
+	open int
 }
 
 func (f *fitting) add(p advice.Proposal) {
@@ -72,96 +71,94 @@ func (f *fitting) add(p advice.Proposal) {
 		p.When = ""
 	}
 	s, applies := f.Step(p.Remedy)
-	s.Grounds = p.Grounds
 	if f.evidence.Alone && comparesMembers(s) {
 		return
 	}
-	isAccepted := false
 	switch {
-	case !applies, p.Then && !f.isRepairOffered:
+	case !applies, p.Then && f.open < 0:
 	case isDecided && !holds && condition.IsUnless():
-		f.reject(s, "the run shows that "+condition.Clause())
+		f.reject(s, p.Grounds, "the run shows that "+condition.Clause())
 	case isDecided && !holds:
-		f.reject(s, "it is only right if "+condition.Clause()+", and the run shows otherwise")
-	default:
-		isAccepted = f.passesReview(&s)
-	}
-	if isAccepted {
-		f.accept(f.guarded(s, p.Remedy))
+		f.reject(s, p.Grounds, "it is only right if "+condition.Clause()+", and the run shows otherwise")
+	case f.passesReview(&s, p.Grounds):
+		f.accept(f.guarded(s, p.Remedy), p.Grounds)
+		return
 	}
 	if p.Role.Or(p.Risk) == checks.Repair {
-		f.isRepairOffered = isAccepted
+		f.open = -1
 	}
 }
 
 // passesReview completes a step, or rejects it and adds the step that its veto offers instead.
-func (f *fitting) passesReview(s *advice.Step) bool {
+func (f *fitting) passesReview(s *advice.Step, g advice.Grounds) bool {
 	var loss recovery.Loss
 	if s.Line.Effect.LosesData() {
 		loss = f.reviewLoss(*s, f.evidence)
 	}
 	veto, isVetoed := f.review(s, f.evidence, loss)
 	if !isVetoed {
-		f.offerStartOfMachines(loss.Vanished, *s)
+		f.offerStartOfMachines(loss.Vanished, *s, g)
 		return true
 	}
 	if veto.Loss != nil && loss.Unproven {
 		for _, look := range f.lookAtMembers(s.Line.Effect, loss.Unseen, f.evidence) {
-			look.Grounds = s.Grounds
-			f.looks = advice.Add(f.looks, look)
+			f.looks, _ = addOnce(f.looks, advice.NewRepair(g, look))
 		}
 	}
-	f.withheld = append(f.withheld, withheldStep{*s, veto})
-	f.reject(*s, veto.Why)
+	f.withheld = append(f.withheld, withheldStep{step: *s, veto: veto})
+	f.reject(*s, g, veto.Why)
 	if instead, applies := f.Step(veto.Instead); applies && veto.Instead.Title != "" {
-		instead.Grounds = s.Grounds
-		f.steps = advice.Add(f.steps, instead)
+		f.repairs, _ = addOnce(f.repairs, advice.NewRepair(g, instead))
 	}
 	return false
 }
 
 // offerStartOfMachines puts the gentler repair before one that gives up machines, unless a remedy has done so.
-func (f *fitting) offerStartOfMachines(nodes []string, lossy advice.Step) {
-	if len(nodes) == 0 || !isRepair(lossy) || slices.ContainsFunc(f.steps, isRepair) {
+func (f *fitting) offerStartOfMachines(nodes []string, lossy advice.Step, g advice.Grounds) {
+	if len(nodes) == 0 || !isRepair(lossy) || slices.ContainsFunc(f.repairs, advice.Repair.IsChange) {
 		return
 	}
 	if start, applies := f.startMachines(nodes); applies {
-		start.Grounds = lossy.Grounds
-		f.steps = append(f.steps, start)
+		f.repairs = append(f.repairs, advice.NewRepair(g, start))
 	}
 }
 
 // withLooks adds the steps that get the evidence for a withheld repair. They come first if no repair is left.
-func (f *fitting) withLooks(steps []advice.Step) (all []advice.Step) {
-	ordered := slices.Concat(f.looks, steps)
-	if slices.ContainsFunc(steps, isRepair) {
-		ordered = slices.Concat(steps, f.looks)
+func (f *fitting) withLooks(repairs []advice.Repair) []advice.Repair {
+	all, later := f.looks, repairs
+	if slices.ContainsFunc(repairs, advice.Repair.IsChange) {
+		all, later = repairs, f.looks
 	}
-	for _, s := range ordered {
-		if isRepair(s) || len(f.looks) == 0 {
-			all = append(all, s)
-		} else {
-			all = advice.Add(all, s)
-		}
+	for _, r := range later {
+		all, _ = addOnce(all, r)
 	}
 	return all
 }
 
 func isRepair(s advice.Step) bool { return s.Role == checks.Repair }
 
-func (f *fitting) accept(s advice.Step) {
-	if s.Then { // two repairs may end with the same step
-		f.steps = slices.Concat(f.steps[:f.repairStart], advice.Add(f.steps[f.repairStart:], s))
+func (f *fitting) accept(s advice.Step, g advice.Grounds) {
+	if s.Then {
+		f.repairs[f.open].Steps = advice.Add(f.repairs[f.open].Steps, s)
 		return
 	}
-	before := len(f.steps)
-	f.steps = advice.Add(f.steps, s)
-	f.repairStart = 0
-	if len(f.steps) > before {
-		f.repairStart = before
+	var i int
+	if f.repairs, i = addOnce(f.repairs, advice.NewRepair(g, s)); isRepair(s) {
+		f.open = i
 	}
 }
 
-func (f *fitting) reject(s advice.Step, reason string) {
-	f.rejected = append(f.rejected, advice.Rejection{Step: s, Reason: reason})
+// addOnce appends a repair unless another has its first command. It also returns the index of the one with that command.
+func addOnce(repairs []advice.Repair, added advice.Repair) ([]advice.Repair, int) {
+	if i := slices.IndexFunc(repairs, func(r advice.Repair) bool { return r.Has(added.First().Repeats) }); i >= 0 {
+		return repairs, i
+	}
+	return append(repairs, added), len(repairs)
+}
+
+// reject records why a step does not begin a repair.
+func (f *fitting) reject(s advice.Step, g advice.Grounds, reason string) {
+	if !s.Then {
+		f.rejected = append(f.rejected, advice.Rejection{Step: s, Grounds: g, Reason: reason})
+	}
 }

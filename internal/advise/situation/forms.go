@@ -3,7 +3,6 @@ package situation
 import (
 	"slices"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
@@ -21,30 +20,27 @@ func sameRepair(a, b advice.Step) bool {
 	return a.Line.Effect == b.Line.Effect && a.Line.Effect.LosesData()
 }
 
-// withoutManualForms removes the steps, with their further parts, that would make a withheld repair without its guards.
-func withoutManualForms(steps []advice.Step, withheld []withheldStep) (kept []advice.Step) {
-	dropping := false
-	for _, s := range steps {
-		bypasses := len(s.Line.Calls) == 0 && slices.ContainsFunc(withheld, func(w withheldStep) bool { return sameRepair(s, w.step) })
-		drop := bypasses || (dropping && s.Then)
-		if s.Role == checks.Repair {
-			dropping = drop
-		}
-		if !drop {
-			kept = append(kept, s)
-		}
-	}
-	return kept
+// isManualForm reports whether a step would make a withheld repair without its guards.
+func isManualForm(s advice.Step, withheld []withheldStep) bool {
+	return len(s.Line.Calls) == 0 && slices.ContainsFunc(withheld, func(w withheldStep) bool { return sameRepair(s, w.step) })
+}
+
+// withoutManualForms ends each repair before such a step.
+func withoutManualForms(repairs []advice.Repair, withheld []withheldStep) []advice.Repair {
+	return advice.Revise(repairs, func(r advice.Repair) advice.Repair {
+		return r.Before(func(s advice.Step) bool { return isManualForm(s, withheld) })
+	})
 }
 
 // withoutBareRestore removes the advice to restore a snapshot if it has no command, and a step with the same conditions has one.
-func withoutBareRestore(steps []advice.Step) []advice.Step {
-	return slices.DeleteFunc(slices.Clone(steps), func(bare advice.Step) bool {
+func withoutBareRestore(repairs []advice.Repair) []advice.Repair {
+	isRedundant := func(bare advice.Step) bool {
 		hasCommand := func(s advice.Step) bool {
 			return s.Line.Text != "" && sameRepair(s, bare) && slices.Equal(s.Needs, bare.Needs)
 		}
-		return bare.Line.Effect == effect.Restore && bare.Line.Text == "" && slices.ContainsFunc(steps, hasCommand)
-	})
+		return bare.Line.Effect == effect.Restore && bare.Line.Text == "" && slices.ContainsFunc(advice.Flatten(repairs), hasCommand)
+	}
+	return advice.Revise(repairs, func(r advice.Repair) advice.Repair { return r.Before(isRedundant) })
 }
 
 // vetoesToReport lists each veto once. It leaves out one against the manual form of a repair whose recipe is suggested,

@@ -141,13 +141,16 @@ func placeOf(at command.Place, r checks.Remedy, line command.Line) Place {
 	return p
 }
 
-// Add appends a step unless another has its command. Two words may mean the same where the control plane is one process.
+// Repeats reports whether a step has the command of an earlier one. Two words may mean the same where the control plane
+// is one process.
+func (s Step) Repeats(earlier Step) bool {
+	hasSameCommand := s.Line.Text == earlier.Line.Text && (s.Line.Text != "" || s.What == earlier.What)
+	return hasSameCommand && (s.Role != checks.Repair || slices.Equal(s.Place.Nodes, earlier.Place.Nodes))
+}
+
+// Add appends a step unless another has its command.
 func Add(steps []Step, s Step) []Step {
-	same := func(x Step) bool {
-		return x.Line.Text == s.Line.Text && (x.Line.Text != "" || x.What == s.What) &&
-			(slices.Equal(x.Place.Nodes, s.Place.Nodes) || s.Role != checks.Repair)
-	}
-	if slices.ContainsFunc(steps, same) {
+	if slices.ContainsFunc(steps, s.Repeats) {
 		return steps
 	}
 	return append(steps, s)

@@ -199,7 +199,8 @@ func TestCover(t *testing.T) {
 		{rebuild("cp-1"), rebuild("cp-2"), "on cp-1, rebuild: ktriage fix etcd-member-replace"},
 	} {
 		var got []string
-		for _, s := range Cover(workstation, []Step{build(t, workstation, tc.first)}, []Step{build(t, workstation, tc.second)}) {
+		first, second := Group([]Step{build(t, workstation, tc.first)}), Group([]Step{build(t, workstation, tc.second)})
+		for _, s := range Flatten(Cover(workstation, first, second)) {
 			got = append(got, s.Title()+": "+s.Line.Text)
 		}
 		if strings.Join(got, "\n") != tc.want {

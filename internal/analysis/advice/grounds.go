@@ -1,15 +1,19 @@
 package advice
 
-import "github.com/ktriage/ktriage/checks"
+import (
+	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/analysis/drift"
+)
 
-// A Basis is the kind of evidence for a step. A step with a greater Basis ranks higher.
+// A Basis is the kind of evidence for a repair. A repair with a greater Basis ranks higher.
+// Each basis belongs to one rule of the planner, so that the order of the rules decides nothing.
 type Basis int
 
 // The bases, from the weakest. The zero value is OfCheck.
 const (
-	// SecondaryCredential is a faulty credential, where the finding's own edit may undo the reason for that fault.
-	SecondaryCredential Basis = iota - 1
-	// OfCheck is the finding itself. Its check offers the step.
+	// Relief is a webhook that the problem has left without a backend.
+	Relief Basis = iota - 1
+	// OfCheck is the finding itself. Its check offers the repair.
 	OfCheck
 	// SurvivingMember is an etcd member that has lost only its quorum, so that its data is newer than any snapshot.
 	SurvivingMember
@@ -19,9 +23,17 @@ const (
 	FaultyCredential
 	// MissingSigningKey is a public key that the API server needs for tokens in use.
 	MissingSigningKey
+	// UsualValue is a setting that an error points to, and whose earlier value is not known.
+	UsualValue
+	// FaultInConfig is a known fault in a component's configuration file.
+	FaultInConfig
 	// FaultInFile is a fault in a node's file for which the right value is known.
 	FaultInFile
-	// ChangedObject is the change of an API object that the problem is about, or was traced to.
+	// TightenedRule is a changed quota, LimitRange, namespace or APF object that the check can loosen.
+	TightenedRule
+	// TracedObject is the change of an API object that the problem was traced to.
+	TracedObject
+	// ChangedObject is the change of the API object that the problem is about.
 	ChangedObject
 	// Bypass is an edit that keeps an object which another repair would delete.
 	Bypass
@@ -33,13 +45,17 @@ const (
 	SeveralChanges
 )
 
-// Grounds say why a step was proposed.
+// Grounds say why a repair was proposed.
 type Grounds struct {
 	Basis Basis
 	// Evidence is a clause that can follow "because". It may be empty for the basis OfCheck.
 	Evidence string
-	// Tie is set for the revert of a linked change.
+	// Change is the linked or traced change that the repair takes back. It may be nil.
+	Change *drift.Drift
+	// Tie is set for a Change, and for a credential that the finding names.
 	Tie Tie
+	// IsSecondary puts the repair after all others, whatever its basis.
+	IsSecondary bool
 }
 
 // A Tie is what links a change to a problem.
@@ -49,7 +65,7 @@ type Tie int
 const (
 	Unweighed      Tie = iota
 	Circumstantial     // its time, its place or the function that it serves
-	Named              // a finding refers to it, or it is a fault in itself
+	Named              // a finding refers to it
 )
 
 // A Proposal is a remedy with its grounds, before it is fitted to a cluster.
@@ -69,7 +85,8 @@ func Propose(g Grounds, remedies ...checks.Remedy) []Proposal {
 
 // A Rejection is a step that was proposed, and is not offered.
 type Rejection struct {
-	Step Step
+	Step    Step
+	Grounds Grounds
 	// Reason is a clause that says what speaks against the step.
 	Reason string
 }

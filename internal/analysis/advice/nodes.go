@@ -10,29 +10,41 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// Cover extends the repairs of one target to another that has the same problem, given that target's own steps.
-func Cover(at command.Place, steps, others []Step) []Step {
-	return coverObject(coverNode(at, steps, others), others)
-}
-
-// coverNode extends the repairs that are made on a node. A repair that is the same on the other node gains that node.
-// A different edit follows the first one.
-func coverNode(at command.Place, steps, others []Step) []Step {
-	steps = slices.Clone(steps)
-	for _, o := range slices.DeleteFunc(slices.Clone(others), func(o Step) bool { return !o.repeatable() }) {
-		if i := slices.IndexFunc(steps, o.sameElsewhere); i >= 0 {
-			s := &steps[i]
-			s.Place.Workers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Workers, o.Place.Workers))))
-			s.Place.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Nodes, o.Place.Nodes))))
-			s.Cost.Confined = s.Cost.Confined && o.Cost.Confined
-			s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, o.Cost.Restarts), cmp.Or(s.Cost.GivesUp, o.Cost.GivesUp)
-			s.reach(at)
-		} else if i := slices.IndexFunc(steps, Step.editsFile); i >= 0 && o.editsFile() && steps[i].leavesOut(o) {
-			o.Then = true
-			steps = slices.Insert(steps, i+1, o)
+// Cover extends the repairs of one target to another that has the same problem, given that target's own repairs.
+func Cover(at command.Place, repairs, others []Repair) []Repair {
+	repairs = Revise(repairs, func(r Repair) Repair { return r.With() }) // a copy, to change in place
+	for _, other := range Flatten(others) {
+		if other.repeatable() {
+			coverNode(at, repairs, other)
 		}
 	}
-	return steps
+	coverObject(repairs, others)
+	return repairs
+}
+
+// coverNode extends the repairs to the node of another step. A step that is the same there gains that node.
+// A different edit follows the first one.
+func coverNode(at command.Place, repairs []Repair, other Step) {
+	if r, i := find(repairs, other.sameElsewhere); r != nil {
+		s := &r.Steps[i]
+		s.Place.Workers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Workers, other.Place.Workers))))
+		s.Place.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Place.Nodes, other.Place.Nodes))))
+		s.Cost.Confined = s.Cost.Confined && other.Cost.Confined
+		s.Cost.Restarts, s.Cost.GivesUp = cmp.Or(s.Cost.Restarts, other.Cost.Restarts), cmp.Or(s.Cost.GivesUp, other.Cost.GivesUp)
+		s.reach(at)
+	} else if r, i := find(repairs, Step.editsFile); r != nil && other.editsFile() && r.Steps[i].leavesOut(other) {
+		r.Steps = slices.Insert(r.Steps, i+1, other)
+	}
+}
+
+// find returns the first repair with a step that matches, and the index of that step. The repair is nil if there is none.
+func find(repairs []Repair, matches func(Step) bool) (*Repair, int) {
+	for n, r := range repairs {
+		if i := slices.IndexFunc(r.Steps, matches); i >= 0 {
+			return &repairs[n], i
+		}
+	}
+	return nil, 0
 }
 
 // repeatable reports whether a step repairs a named node by itself. A change of etcd's membership never does: it is

@@ -8,72 +8,50 @@ import (
 	"github.com/ktriage/ktriage/internal/edit"
 )
 
-// coverObject extends the repairs of one API object to another that has the same problem, given that object's steps.
+// coverObject extends the repairs of one API object to another that has the same problem, given that object's repairs.
 // Each repair gains the same sort of edit of the other object. If the other object has no such edit, the first repair
 // that keeps its object gains the first such repair of the other.
-func coverObject(steps, others []Step) []Step {
-	steps = slices.Clone(steps)
+func coverObject(repairs, others []Repair) {
 	isCovered := false
-	for i := 0; i < len(steps); i++ {
-		own := steps[i]
-		if own.object() == nil || own.Then {
-			continue
-		}
+	for i, own := range repairs {
 		if n := slices.IndexFunc(others, own.isSameSortOfEdit); n >= 0 {
-			steps = followWithRepair(steps, i, others[n:])
+			repairs[i].join(others[n])
 			isCovered = isCovered || own.keepsObject()
 		}
 	}
-	first := slices.IndexFunc(steps, Step.keepsObject)
-	other := slices.IndexFunc(others, Step.keepsObject)
+	first := slices.IndexFunc(repairs, Repair.keepsObject)
+	other := slices.IndexFunc(others, Repair.keepsObject)
 	if isCovered || first < 0 || other < 0 {
-		return steps
+		return
 	}
 	// The repair of a webhook's backend also serves its other configurations.
-	if isNamespaced := steps[first].object().Namespace != ""; isNamespaced == (others[other].object().Namespace != "") {
-		steps = followWithRepair(steps, first, others[other:])
+	isNamespaced := func(r Repair) bool { return r.First().object().Namespace != "" }
+	if isNamespaced(repairs[first]) == isNamespaced(others[other]) {
+		repairs[first].join(others[other])
 	}
-	return steps
 }
 
-// followWithRepair adds the repair that begins a list of steps to the one that begins at an index.
-// The commands that complete it, such as a restart of its workload, come last.
-func followWithRepair(steps []Step, begin int, others []Step) []Step {
-	steps = followWith(steps, begin, others[0])
-	for _, next := range others[1:] {
-		if !next.Then {
-			break
+// join adds the repair of another object. Its edit goes after the leading edits, so that no step which is taken by hand
+// comes between them. The commands that complete it, such as a restart of its workload, come last.
+func (r *Repair) join(other Repair) {
+	edits := r.Before(func(s Step) bool { return s.object() == nil })
+	if next := other.First(); !edits.hasCommandOf(next) {
+		if next.What == r.First().What {
+			next.What = "do the same for " + next.object().Resource + " " + next.object().Name
 		}
-		end := begin + 1
-		for end < len(steps) && steps[end].Then {
-			end++
-		}
-		isListed := slices.ContainsFunc(steps[begin:end], func(s Step) bool { return s.Line.Text == next.Line.Text })
-		if next.Role == checks.Repair && next.CanBePasted() && !isListed {
-			steps = slices.Insert(steps, end, next)
+		isStated := func(p Precondition) bool { return slices.Contains(r.First().Needs, p) }
+		next.Needs = slices.DeleteFunc(slices.Clone(next.Needs), isStated)
+		r.Steps = slices.Insert(r.Steps, len(edits.Steps), next)
+	}
+	for _, next := range other.Steps[1:] {
+		if next.Role == checks.Repair && next.CanBePasted() && !r.hasCommandOf(next) {
+			r.Steps = append(r.Steps, next)
 		}
 	}
-	return steps
 }
 
-// followWith adds the edit of another object to the repair that begins at an index. It goes after that repair's
-// leading edits, so that no step which is taken by hand comes between them.
-func followWith(steps []Step, begin int, other Step) []Step {
-	head := steps[begin]
-	end := begin
-	for end == begin || (end < len(steps) && steps[end].Then && steps[end].object() != nil) {
-		if steps[end].Line.Text == other.Line.Text {
-			return steps
-		}
-		end++
-	}
-	if other.What == head.What {
-		other.What = "do the same for " + other.object().Resource + " " + other.object().Name
-	}
-	isStated := func(p Precondition) bool { return slices.Contains(head.Needs, p) }
-	other.Needs = slices.DeleteFunc(slices.Clone(other.Needs), isStated)
-	other.Then = true
-	return slices.Insert(steps, end, other)
+func (r Repair) hasCommandOf(other Step) bool {
+	return r.Has(func(s Step) bool { return s.Line.Text == other.Line.Text })
 }
 
 // object returns the edit of a repair that changes an API object, or nil.
@@ -94,13 +72,15 @@ func (s Step) EditsSameObject(other Step) bool {
 	return strings.EqualFold(a.Resource, b.Resource) && a.Namespace == b.Namespace && a.Name == b.Name
 }
 
-// keepsObject reports whether a step begins a repair that changes the fields of an API object.
-func (s Step) keepsObject() bool {
-	return s.object() != nil && !s.Then && s.CanBePasted() && s.sortOfEdit() != removal
+// keepsObject reports whether a repair begins by changing the fields of an API object.
+func (r Repair) keepsObject() bool {
+	s := r.First()
+	return s.object() != nil && s.CanBePasted() && s.sortOfEdit() != removal
 }
 
-func (s Step) isSameSortOfEdit(other Step) bool {
-	return other.object() != nil && !other.Then && s.sortOfEdit() == other.sortOfEdit()
+func (r Repair) isSameSortOfEdit(other Repair) bool {
+	a, b := r.First(), other.First()
+	return a.object() != nil && b.object() != nil && a.sortOfEdit() == b.sortOfEdit()
 }
 
 // An editSort is what an edit does, whatever the object, the list item and the value.

@@ -20,7 +20,7 @@ func TestACoveredObjectKeepsTheCommandsThatCompleteItsRepair(t *testing.T) {
 		}
 	}
 	var got []string
-	for _, s := range coverObject(repairOf("cart"), repairOf("web")) {
+	for _, s := range Flatten(Cover(workstation, Group(repairOf("cart")), Group(repairOf("web")))) {
 		got = append(got, s.What)
 	}
 	want := []string{"correct cart", "correct web", "reload cart", "notify", "reload web", "give up cart"}

@@ -55,7 +55,7 @@ type Step struct {
 	Place Place
 	// Needs are the preconditions that the run could not decide.
 	Needs []Precondition
-	// Then says that it completes the step before it.
+	// Then says that it completes the step before it. In a [Repair], its position says that, and [Flatten] sets it.
 	Then bool
 	// Alternative says that it is taken instead of the repair before it.
 	Alternative bool
@@ -70,8 +70,6 @@ type Step struct {
 	IsUnproven bool
 	// Flagged says that it needs a decision for no stated reason. Only the steps of old reports have it.
 	Flagged bool
-	// Grounds say why the planner has proposed it.
-	Grounds Grounds
 }
 
 // A Place is where a step acts. The zero value is the cluster, from where ktriage ran.
@@ -134,12 +132,6 @@ func (s Step) incomplete() bool {
 // CanBePasted reports whether the step has a command that does its work as printed, without an editor.
 func (s Step) CanBePasted() bool {
 	return s.Line.Text != "" && len(s.Line.Blanks) == 0 && !s.Line.Editor
-}
-
-// StartsWithCommand reports whether the first repair among some steps can be pasted.
-func StartsWithCommand(steps []Step) bool {
-	first := slices.IndexFunc(steps, func(s Step) bool { return s.Role == checks.Repair })
-	return first >= 0 && steps[first].CanBePasted()
 }
 
 // Conditional reports whether the step is one branch of a condition that the run could not decide.

@@ -37,11 +37,13 @@ func TestAPlanEndsABackOffOnlyWithTheAccessOfItsDiagnosis(t *testing.T) {
 		webhook := checks.Finding{Status: checks.Critical, Target: collectors.Target{Component: collectors.Webhooks, Name: "policy"}}
 		effect := checks.Finding{Status: checks.Warning, Observation: condition.Observation{Kind: c.effect}}
 		effect.Subject.Program = condition.Controllers
-		p := newPlanner(c.run, diagnose.Problem{Root: webhook, Symptoms: []diagnose.Symptom{{Finding: effect}}})
+		p := newCase(c.run, diagnose.Problem{Root: webhook, Symptoms: []diagnose.Symptom{{Finding: effect}}})
 		repair := advice.Step{Role: checks.Repair, Action: new(edit.Object), Line: command.Line{Text: "ktriage fix object"}}
 		var got []string
-		for _, step := range p.withBackOffEnd([]advice.Step{repair})[1:] {
-			got = append(got, step.Line.Text)
+		for _, step := range p.complete(alone(repair))[0].Steps[1:] {
+			if _, isRetry := step.Action.(*edit.Retry); !isRetry {
+				got = append(got, step.Line.Text)
+			}
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
@@ -96,14 +97,17 @@ func TestTheRepairIsOfTheWebhookThatTheCauseNames(t *testing.T) {
 	}
 	run.Origins = map[diagnose.Hop][]origin.Origin{{}: origins}
 	outage := diagnose.Symptom{Finding: checks.Finding{Status: checks.Critical}}
-	p := newPlanner(run, diagnose.Problem{Root: hangs, Symptoms: []diagnose.Symptom{outage}})
+	p := newCase(run, diagnose.Problem{Root: hangs, Symptoms: []diagnose.Symptom{outage}})
 	own := run.StepsFor(hangs, hangs.Remedies)
 	for _, steps := range [][]advice.Step{own, nil} {
-		r := newRanking(steps, nil)
-		p.proposeObjectRevert(r)
-		got := r.steps[0].Line.Text
+		got := weighed(p, steps...)[0].Line.Text
 		if !strings.Contains(got, "mutatingwebhookconfiguration/a --set") {
 			t.Errorf("with %d steps: got %q, want the shorter timeout", len(steps), got)
 		}
 	}
+}
+
+// weighed returns the steps that are left in a case whose check offers some, the best first.
+func weighed(c Case, ofCheck ...advice.Step) []advice.Step {
+	return advice.Flatten(c.weigh(advice.Group(ofCheck), situation.Refusals{}).ranked)
 }
