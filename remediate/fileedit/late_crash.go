@@ -111,5 +111,5 @@ func (e *Edit) needsNoLongHold() bool {
 
 // isRepairBeforeProof reports whether a plan's proof follows, and the edit restarts nothing that worked or keeps data.
 func (e *Edit) isRepairBeforeProof() bool {
-	return e.node.PrecedesProof && !e.isUndo && e.WasDown() && !e.mayLoseData()
+	return e.node.PrecedesProof && !e.isUndo && e.wasSurelyDown() && !e.mayLoseData()
 }

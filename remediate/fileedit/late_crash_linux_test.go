@@ -1,6 +1,8 @@
 package fileedit
 
 import (
+	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +18,18 @@ func withFlags(pod string, flags ...string) func(*rig) {
 
 func TestOnlyStatelessComponentsThatAreDownNeedNoTurn(t *testing.T) {
 	t.Parallel()
+	// The scheduler runs, and its kubeconfig has broken at some time after its start.
+	cutOff := func(afterStart time.Duration) func(*rig) {
+		return func(r *rig) {
+			const file = "/etc/kubernetes/scheduler.conf"
+			text, err := os.ReadFile(r.Root + file)
+			r.must(err)
+			r.must(r.Write(file, strings.Replace(string(text), r.API(), r.API()+"/wrong", 1)))
+			r.must(r.WriteProcesses())
+			r.must(r.Write("/proc/stat", fmt.Sprintln("btime", time.Now().Add(-24*time.Hour-afterStart).Unix())))
+		}
+	}
+	const restart = "manifest kube-scheduler --set-flag v=2"
 	for name, c := range map[string]struct {
 		prepare func(*rig)
 		command string
@@ -24,6 +38,8 @@ func TestOnlyStatelessComponentsThatAreDownNeedNoTurn(t *testing.T) {
 		"a scheduler that exits":         {withFlags("kube-scheduler", "--crash"), "manifest kube-scheduler --remove-flag crash", true},
 		"an API server that exits":       {withFlags("kube-apiserver", "--crash"), "manifest kube-apiserver --remove-flag crash", true},
 		"a scheduler that works":         {func(*rig) {}, "manifest kube-scheduler --set-flag v=2", false},
+		"one that has never logged in":   {cutOff(-time.Hour), restart, true},
+		"one that may have logged in":    {cutOff(time.Hour), restart, false},
 		"an unready API server":          {withFlags("kube-apiserver", "--unready"), "manifest kube-apiserver --remove-flag unready", false},
 		"a change that has a hazard":     {withFlags("kube-apiserver", "--crash"), "manifest kube-apiserver --set-flag api-audiences=vault", false},
 		"etcd":                           {withFlags("etcd", "--crash"), "manifest etcd --remove-flag crash", false},

@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"os"
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors/host"
@@ -22,7 +23,24 @@ func (e *Edit) MayRunTogether() bool {
 		}
 		return true
 	}
-	return e.WasDown() && !e.mayLoseData() && !slices.ContainsFunc(e.kind.readers(e.before), mustTakeTurns)
+	return e.wasSurelyDown() && !e.mayLoseData() && !slices.ContainsFunc(e.kind.readers(e.before), mustTakeTurns)
+}
+
+// wasSurelyDown is WasDown without a program that passes its probes, and whose kubeconfig has broken since it started.
+// That one may still work with the content that it has loaded.
+func (e *Edit) wasSurelyDown() bool {
+	mayStillWork := func(name string) bool {
+		in, kubeconfig := e.before[name], e.node.kubelet
+		if in.pod != nil {
+			kubeconfig = in.pod.OnNode(in.pod.Flag("kubeconfig"))
+		}
+		if !in.ok() || !e.cannotLogIn(name) {
+			return false
+		}
+		info, err := os.Stat(e.node.resolve(kubeconfig))
+		return err != nil || changeTime(info).After(e.node.startOf(e.before.role(name)).Add(startTimeError))
+	}
+	return e.WasDown() && !slices.ContainsFunc(e.kind.readers(e.before), mayStillWork)
 }
 
 // mayLoseData reports whether the edit reaches etcd, or has any hazard, even one that its guards have accepted.

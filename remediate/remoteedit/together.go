@@ -11,7 +11,7 @@ import (
 // errNotAllDown says that the hosts must take turns. Nothing was changed or printed.
 var errNotAllDown = errors.New("the edit must wait for its turn on some node")
 
-const togetherNote = "it is down on all of these nodes, so they are edited together"
+const togetherNote = "while it is down on all of these nodes, they are edited together instead"
 
 // mayTryTogether also bounds the connections.
 func (r *rollout) mayTryTogether() bool {
