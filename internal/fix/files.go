@@ -116,7 +116,7 @@ func (x *Fixer) editedNode() *fileedit.Node {
 	n.HasSuccessor = x.HasSuccessor
 	n.PrecedesProof = x.isStep() || x.Brief // on the far end of --ssh, only a plan's step is brief
 	if x.nearEnd != nil {
-		n.IsTogether = x.nearEnd.IsTogether
+		n.IsTogether, n.IsLastToSucceed = x.nearEnd.IsTogether, x.nearEnd.IsLastToSucceed
 	}
 	n.StartTestPod = x.testPodStarter()
 	return n

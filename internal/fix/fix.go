@@ -124,6 +124,7 @@ func (x *Fixer) runner(dir journal.Dir) txn.Runner {
 	if x.nearEnd != nil {
 		r.OnVerified = x.nearEnd.Verified
 		r.OnOutage = x.nearEnd.Outage
+		r.IsTogether = x.nearEnd.IsTogether
 		r.UndoFlags = " --ssh=" + command.Quote(x.Peer)
 	} else if x.Source.HostRoot != "" {
 		r.UndoFlags = " --host-root " + command.Quote(x.Source.HostRoot)

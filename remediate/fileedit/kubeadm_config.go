@@ -190,7 +190,7 @@ const mirrorPodWait = 22 * time.Second
 // awaitOtherNodes is checkOtherNodes for an edit that may be faster than the mirror pods of the plan's other nodes.
 func (e *Edit) awaitOtherNodes(ctx context.Context, c storedConfig) (problem error) {
 	n := e.node
-	isLastOfPlan := n.PrecedesProof && !n.HasSuccessor
+	isLastOfPlan := (n.PrecedesProof && !n.HasSuccessor) || n.isTogether()
 	deadline := time.Now().Add(cmp.Or(n.maxWait, mirrorPodWait))
 	problem = errNotObserved
 	_ = n.pollUntil(ctx, func(ctx context.Context) (bool, error) { // problem says more than the context's error
@@ -253,21 +253,28 @@ func (e *Edit) previewStorage(ctx context.Context, d txn.Direction) []string {
 
 // store puts an edit that was kept into the ConfigMap, or says how to do that.
 func (e *Edit) store(ctx context.Context, runner txn.Runner) {
-	ctx, cancel := context.WithTimeout(ctx, mirrorPodWait+storingTimeout)
-	defer cancel()
 	s := e.kind.kubeadmSource(ctx)
 	if s == nil {
 		return
 	}
+	// Another node may still roll its edit back, and two writes would conflict.
+	leavesItToOthers := e.node.isTogether() && !e.node.IsLastToSucceed(ctx)
+	ctx, cancel := context.WithTimeout(ctx, mirrorPodWait+storingTimeout)
+	defer cancel()
 	c, err := e.readConfig(ctx, s, txn.Forward)
+	if err != nil && e.node.isTogether() && writer.StatusCode(err) == 0 { // the load balancer may not have seen an API server yet
+		_ = e.node.pollUntil(ctx, func(ctx context.Context) (bool, error) { // err says more than the context's error
+			c, err = e.readConfig(ctx, s, txn.Forward)
+			return err == nil || leavesItToOthers || writer.StatusCode(err) != 0, nil
+		})
+	}
 	if err != nil {
 		e.storage.outcome = term.Clean(fmt.Sprintf("kubeadm upgrade may overwrite this edit, because %s could not be read: %v", s, err)) +
 			"\nbefore an upgrade, run ktriage doctor --upgrade-to with its version, which compares the two"
 		return
 	}
 	var lines []string
-	leavesItToLast := e.node.HasSuccessor && e.node.isTogether() // two writes would conflict
-	if len(c.Settings) > 0 && !leavesItToLast {
+	if len(c.Settings) > 0 && !leavesItToOthers {
 		err := e.storeIfSafe(ctx, runner, c)
 		_, isEarly := errors.AsType[laggingNode](err)
 		switch {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/remediate/exercise"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
@@ -46,7 +47,9 @@ func (w *healthWatch) startExercises(ctx context.Context) {
 	if len(plan.Required) > 0 && len(w.exited) == 0 && w.needsNoLongHold() {
 		run.names, run.mayEndHold = plan.Required, true
 	}
-	if len(run.names) == 0 {
+	// The test objects are deleted through this node's API server, so its late crash would leave them behind.
+	isAPIServer := func(name string) bool { return w.before.role(name) == host.APIServer }
+	if len(run.names) == 0 || (!run.mayEndHold && slices.ContainsFunc(w.kind.readers(w.before), isAPIServer)) {
 		return
 	}
 	if w.want.onHealthy != nil {

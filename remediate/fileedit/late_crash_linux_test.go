@@ -1,6 +1,7 @@
 package fileedit
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -159,7 +160,7 @@ func TestTheLastOfNodesThatRunTogetherStoresTheEdit(t *testing.T) {
 			r := newKubeadmRig(t)
 			r.addNodeWithReadiness(corev1.ConditionFalse)
 			r.configure = func(n *Node) {
-				n.PrecedesProof, n.HasSuccessor = true, !isLast
+				n.IsLastToSucceed = func(context.Context) bool { return isLast }
 				n.IsTogether = func() bool { // the last node asks once it has found that the other one lags
 					r.addNode("--v=4")
 					return true

@@ -44,6 +44,8 @@ type Node struct {
 	PrecedesProof bool
 	// IsTogether, if set, reports whether all nodes get the edit at once. That is known after the confirmation.
 	IsTogether func() bool
+	// IsLastToSucceed must be set with IsTogether. It is true for one of those nodes, after all others have kept the edit.
+	IsLastToSucceed func(context.Context) bool
 	// StartTestPod is that of [exercise.Target].
 	StartTestPod canary.Runner
 

@@ -67,7 +67,7 @@ func (e *Edit) risksNoWorkingReplica() bool {
 	startsStagedTemplate := workloadOf(x.After).releasesTemplate(e.rollout.old)
 	onlyPlaces := len(fields) == 0 && !startsStagedTemplate
 	wasDown := e.rollout.old.available() == 0 && len(e.rollout.nodes) == 0
-	return onlyPlaces || (wasDown && !slices.ContainsFunc(fields, isLimit))
+	return onlyPlaces || (wasDown && !e.rollout.crashesLate && !slices.ContainsFunc(fields, isLimit))
 }
 
 // mayBePutBack reports whether the object has an owner that reconciles it. Helm acts only when someone runs it.

@@ -98,6 +98,20 @@ func TestAWorkloadIsWatchedBrieflyIfNoWorkingReplicaCanCrash(t *testing.T) {
 		if v := (verification{Edit: &e, direction: txn.Forward, hasWavered: true}); v.hold() != settle {
 			t.Errorf("%s: after trouble, the hold is %s", name, v.hold())
 		}
+		if e.rollout.crashesLate = true; c.pod == newImage && e.holdTime() != settle {
+			t.Errorf("%s: after late crashes, the hold is %s", name, e.holdTime())
+		}
+	}
+}
+
+func TestOneSlowSampleIsNoHold(t *testing.T) {
+	began := time.Now().Add(-2 * settle)
+	v := verification{Edit: new(Edit), direction: txn.Back, troubled: began, sampled: began}
+	if v.hasHeld() || v.pause() != 0 {
+		t.Errorf("it has held, or the next sample waits for %s", v.pause())
+	}
+	if v.sampled = began.Add(settle); !v.hasHeld() {
+		t.Error("two samples that span the hold are not enough")
 	}
 }
 

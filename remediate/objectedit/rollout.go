@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -127,11 +128,14 @@ type rollout struct {
 	pods    map[types.UID]bool // from before the edit
 	unready []string           // their names
 	nodes   []string           // of the ready ones
+	// crashesLate says that one of them has ended after more than its start. A new pod may look well for as long.
+	crashesLate bool
 }
 
 func (a api) startRollout(ctx context.Context, w *workload) (*rollout, error) {
 	r := &rollout{old: w, pods: map[types.UID]bool{}}
 	err := a.eachPod(ctx, w, func(p *corev1.Pod) {
+		r.crashesLate = r.crashesLate || slices.ContainsFunc(p.Status.ContainerStatuses, hasEndedLate)
 		if r.pods[p.UID] = true; trouble(p) != "" {
 			r.unready = append(r.unready, p.Name)
 		} else {
@@ -139,6 +143,12 @@ func (a api) startRollout(ctx context.Context, w *workload) (*rollout, error) {
 		}
 	})
 	return r, err
+}
+
+// hasEndedLate allows for timestamps that have whole seconds.
+func hasEndedLate(c corev1.ContainerStatus) bool {
+	run := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+	return run != nil && !run.StartedAt.IsZero() && run.FinishedAt.Sub(run.StartedAt.Time) > time.Second
 }
 
 // progress is the state of a rollout.

@@ -40,7 +40,8 @@ type verification struct {
 	// isTrialFinal says that the last trial of Services and DNS began after all had settled, and found no failure.
 	isTrialFinal bool
 
-	troubled  time.Time // the last sample with any trouble
+	sampled   time.Time // when the last sample began
+	troubled  time.Time // the last sample with any trouble, or when the first one without it began
 	calm      time.Time // the last one without worse signs
 	advanced  time.Time // the last one with a new ready pod
 	unblocked time.Time // the last one without an obstacle
@@ -77,6 +78,7 @@ func (e *Edit) Verify(ctx context.Context, d txn.Direction) error {
 
 // sample reports false if its requests were cut short.
 func (v *verification) sample(ctx context.Context) bool {
+	began, wasTroubled := time.Now(), !v.sampled.IsZero() && (v.last.err != nil || v.worse != nil)
 	p := v.check(ctx, v.direction)
 	_, _ = v.watchData(ctx) // Hold looks again, and reports the error
 	seen, areSignsDue := v.seen, v.areSignsDue(p)
@@ -98,7 +100,10 @@ func (v *verification) sample(ctx context.Context) bool {
 	}
 	if p.err != nil || v.worse != nil {
 		v.troubled, v.lastProblem = now, cmp.Or(p.err, v.worse)
+	} else if wasTroubled {
+		v.troubled = began
 	}
+	v.sampled = began
 	if v.worse == nil || p.waiting != "" { // a rollout may interrupt what its pods serve
 		v.calm = now
 	}
@@ -128,6 +133,9 @@ func (v *verification) hold() time.Duration {
 	return v.holdTime()
 }
 
+// hasHeld reports whether the samples without trouble span the hold. One slow sample does not.
+func (v *verification) hasHeld() bool { return v.sampled.Sub(v.troubled) >= v.hold() }
+
 // pause returns the time until the next sample. It is short while the first pods start, and ends with the hold.
 func (v *verification) pause() time.Duration {
 	shortest, longest := settle/20, settle/5
@@ -137,8 +145,8 @@ func (v *verification) pause() time.Duration {
 		return min(max(time.Since(v.start)/10, shortest), longest)
 	case v.last.err != nil || v.last.waiting != "":
 		return min(max(time.Since(v.start)/3, shortest), longest)
-	case holdLeft > 0:
-		return min(holdLeft, longest)
+	case !v.hasHeld():
+		return min(max(holdLeft, 0), longest)
 	}
 	return longest
 }
@@ -147,7 +155,7 @@ func (v *verification) pause() time.Duration {
 func (v *verification) decide(ctx context.Context) (isDecided bool, verdict error) {
 	p, n, isForward := v.last, v.network, v.direction == txn.Forward
 	isWell := p.err == nil && v.worse == nil
-	hasHeld := p.waiting == "" && time.Since(v.troubled) >= v.hold()
+	hasHeld := p.waiting == "" && v.hasHeld()
 	hasStalled := min(time.Since(v.troubled), time.Since(v.advanced)) >= 3*settle
 	isLoaded := time.Since(v.start) >= v.reloadDelay() || (!isForward && !v.finished)
 	isFinal := isWell && (hasHeld || hasStalled) && isLoaded

@@ -71,6 +71,11 @@ func (f *fleet) serve(ctx context.Context, near *NearEnd, host string, isDryRun 
 }
 
 func (f *fleet) session(host string, isDryRun bool) session {
+	return serving(func(ctx context.Context, near *NearEnd) int { return f.serve(ctx, near, host, isDryRun) })
+}
+
+// serving returns a session whose far end speaks through a real [NearEnd].
+func serving(farEnd func(context.Context, *NearEnd) (exit int)) session {
 	return func(talk sshnode.Dialogue) (exit sshnode.Exit, _ *collectors.Gap) {
 		answers, stdin := io.Pipe()
 		stdout, out := io.Pipe()
@@ -78,7 +83,7 @@ func (f *fleet) session(host string, isDryRun bool) session {
 		go func() {
 			defer out.Close()
 			ctx, near := Serve(context.Background(), &console.Console{Stdin: answers, Stdout: out})
-			exit.Code = f.serve(ctx, near, host, isDryRun)
+			exit.Code = farEnd(ctx, near)
 		}()
 		_ = talk(stdin, stdout)
 		return exit, nil

@@ -27,6 +27,7 @@ type heldVisit struct {
 	arrive         func()
 	shown          txn.Shown
 	isAsked, isYes bool
+	ended          chan struct{}
 }
 
 // hold starts the command on some hosts, and returns once each has asked or ended. The caller must release them.
@@ -35,7 +36,7 @@ func (r *rollout) hold(ctx context.Context, hosts []int) *heldVisits {
 	var waiting sync.WaitGroup
 	for _, i := range hosts {
 		waiting.Add(1)
-		h := &heldVisit{visit: r.newVisit(i), all: all, arrive: sync.OnceFunc(waiting.Done)}
+		h := &heldVisit{visit: r.newVisit(i), all: all, arrive: sync.OnceFunc(waiting.Done), ended: make(chan struct{})}
 		h.operator = h
 		h.console.Stdout = &h.printed
 		h.console.Stderr = notesAfterYes{h, r.console.Stderr}
@@ -45,6 +46,7 @@ func (r *rollout) hold(ctx context.Context, hosts []int) *heldVisits {
 		all.visits = append(all.visits, h)
 		all.running.Go(func() {
 			defer h.arrive()
+			defer close(h.ended)
 			h.connect(ctx, r.sessions[i])
 		})
 	}

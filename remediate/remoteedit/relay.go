@@ -23,6 +23,8 @@ type relay struct {
 	startTestPod PodStarter
 	// confirmation, if set, is sent in the place of yes.
 	confirmation string
+	// awaitOthers is set for the last of the hosts that run together. It reports whether all others have succeeded.
+	awaitOthers func() bool
 
 	preview txn.Shown
 	// These are what the node has said about its edit.
@@ -58,6 +60,12 @@ func (r *relay) handle(ctx context.Context, line string, stdin io.Writer) (err e
 		_, err = fmt.Fprintln(stdin, answer)
 	case strings.HasPrefix(line, testPod):
 		err = r.answerPodRequest(ctx, line[len(testPod):], stdin)
+	case line == lastToSucceed:
+		answer := "no"
+		if r.awaitOthers != nil && r.awaitOthers() {
+			answer = yes
+		}
+		_, err = fmt.Fprintln(stdin, answer)
 	case line == worker:
 		r.isWorker = true
 	case line == verified:

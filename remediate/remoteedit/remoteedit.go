@@ -49,6 +49,8 @@ const (
 	decision = "?? "
 	// testPod precedes the JSON of a [podRequest].
 	testPod = "?pod "
+	// lastToSucceed is a whole line. It is the question of [NearEnd.IsLastToSucceed].
+	lastToSucceed = "?last"
 	// worker is a whole line. It says that the node runs no part of the control plane.
 	worker = "! worker"
 	// verified is a whole line.
@@ -139,6 +141,10 @@ func (n *NearEnd) ask(ctx context.Context, line string) bool {
 
 // IsTogether reports whether the near end has confirmed the edit for all nodes at once.
 func (n *NearEnd) IsTogether() bool { return n.isTogether }
+
+// IsLastToSucceed is for a node that is edited together with others. It waits for them on the last host, and reports whether
+// all have kept the edit. On any other host it is false at once.
+func (n *NearEnd) IsLastToSucceed(ctx context.Context) bool { return n.ask(ctx, lastToSucceed) }
 
 // Verified says that the node has no unverified change, which lets the rollout go on.
 func (n *NearEnd) Verified() { fmt.Fprintln(n.out, verified) }

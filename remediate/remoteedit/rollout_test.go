@@ -159,3 +159,30 @@ func TestThePreviewSaysThatNodesAreEditedTogether(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheLastNodeStoresAnEditThatAllHaveKept(t *testing.T) {
+	for firstExit, want := range map[int][]bool{0: {false, true}, 5: {false, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			got := make([]bool, 2)
+			r := &rollout{
+				Command: Command{MayRunTogether: true, Operator: &consenter{}}, hosts: []string{"cp-1", "cp-2"},
+				console: console.Console{Stdout: io.Discard, Stderr: io.Discard},
+			}
+			for i := range r.hosts {
+				r.sessions = append(r.sessions, serving(func(ctx context.Context, near *NearEnd) int {
+					if near.Show(txn.Shown{MayRunTogether: true}) != nil || !near.Confirm(ctx) {
+						return exitRefused
+					}
+					if got[i] = near.IsLastToSucceed(ctx); i > 0 {
+						return 0
+					}
+					time.Sleep(time.Minute) // the first node is the slowest
+					return firstExit
+				}))
+			}
+			if err := r.run(t.Context(), Stop); (err != nil) != (firstExit != 0) || !slices.Equal(got, want) {
+				t.Errorf("after the exit code %d: got %v and %v, want %v", firstExit, got, err, want)
+			}
+		})
+	}
+}

@@ -38,6 +38,16 @@ func (r *rollout) runTogether(ctx context.Context) error {
 		h.confirmation = yesTogether
 		visits = append(visits, h.visit)
 	}
+	last := len(held.visits) - 1
+	held.visits[last].awaitOthers = func() bool { return haveSucceeded(held.visits[:last]) }
 	held.release(held.visits)
 	return r.recordAll(visits, nil)
+}
+
+// haveSucceeded waits for the end of some visits.
+func haveSucceeded(visits []*heldVisit) bool {
+	return !slices.ContainsFunc(visits, func(h *heldVisit) bool {
+		<-h.ended
+		return h.gap != nil || h.exit.Code != 0
+	})
 }

@@ -219,6 +219,8 @@ type Runner struct {
 	// OnOutage, if set, is called after the dry run or the end of an edit of something that did not work before it.
 	// It is not called if the edit has lost anything.
 	OnOutage func()
+	// IsTogether, if set, reports whether the confirmation was for all replicas at once, because all were down.
+	IsTogether func() bool
 	// ObeysHold makes Undo refuse what the edit's own rollback would leave to the operator. A plan that resumes sets it.
 	ObeysHold bool
 	// ID, if set, is that of the next edit. A plan chooses it beforehand, so that it finds the edit after a crash.
@@ -304,9 +306,14 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 type Outage interface{ WasDown() bool }
 
 func (r Runner) noteOutage(t Target) {
-	if outage, ok := t.(Outage); ok && r.OnOutage != nil && outage.WasDown() {
+	if r.OnOutage != nil && wasDown(t) {
 		r.OnOutage()
 	}
+}
+
+func wasDown(t Target) bool {
+	outage, ok := t.(Outage)
+	return ok && outage.WasDown()
 }
 
 // printUndo prints the undo command, after what it cannot do.
@@ -430,7 +437,8 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			return nil, err
 		}
 	}
-	if wasRescue && !isRescue(t) { // other etcd members may be restarting at this moment
+	hasRecovered := r.IsTogether != nil && r.IsTogether() && !wasDown(t)
+	if hasRecovered || (wasRescue && !isRescue(t)) { // the other replicas or etcd members may be restarting at this moment
 		return nil, errors.New("a component has recovered since the preview, so nothing was changed")
 	}
 	return r.Journal.Lock(e.ID)
