@@ -128,7 +128,7 @@ func (c *Collection) answer(ctx context.Context, e *exchange) {
 			a.Gap = c.broken(ctx, err, reply, "metrics")
 			break
 		}
-		a.Metrics = set
+		a.Metrics = set.WithOwn(reply.Own)
 		if c.o.Recorder != nil {
 			var b bytes.Buffer
 			set.WriteTo(&b)

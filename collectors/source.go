@@ -116,6 +116,9 @@ type Reply struct {
 	// them may have been served. Nil if the body is whole, or if that is not known.
 	Families []string
 
+	// Own counts the requests that ktriage had sent to the server of a Scrape. It is nil if that is not known.
+	Own []metrics.OwnCounter
+
 	// Dropped are the wanted families, or single sample names such as a histogram's
 	// _bucket, that Prometheus lacks although the endpoint serves them or may do so.
 	Dropped []string

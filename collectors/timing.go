@@ -2,7 +2,6 @@ package collectors
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +11,6 @@ import (
 type Timing struct {
 	At      time.Time // when the response began
 	Elapsed time.Duration
-	Listed  string // the resource, if the request was a LIST
 }
 
 // APITimings returns the timings of the successful requests to the kubeconfig's
@@ -29,11 +27,7 @@ func (c *Collection) apiTimings() []Timing {
 		// Logs and proxied requests wait for a kubelet.
 		proxied := strings.Contains(e.req.URL, "/log?") || strings.Contains(e.req.URL, "/proxy/")
 		if a := e.answer; a.Gap == nil && a.Elapsed > 0 && a.Status < 400 && !proxied {
-			t := Timing{At: a.At, Elapsed: a.Elapsed}
-			if collection, _, _ := strings.Cut(e.req.URL, "?"); e.req.Verb == List {
-				t.Listed = path.Base(collection)
-			}
-			out = append(out, t)
+			out = append(out, Timing{At: a.At, Elapsed: a.Elapsed})
 		}
 	}
 	slices.SortFunc(out, func(a, b Timing) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Elapsed, b.Elapsed)) })

@@ -65,7 +65,7 @@ func eventFlood(p *checks.Pass) {
 	}
 	var events, writes, churn float64
 	for _, traffic := range known {
-		write := func(r apiserver.Row) bool { return r.Write() && !r.LongRunning() }
+		write := func(r apiserver.Row) bool { return r.Write() && r.Stored() }
 		writes += traffic.Rate(write)
 		events += traffic.Rate(func(r apiserver.Row) bool { return write(r) && r.Resource == "events" })
 		churn += traffic.Rate(createsOrDeletesPod)

@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -24,7 +23,7 @@ var ExpensiveLists = &checks.Check{
 	Title:     "LIST requests do not read far more from etcd than they return",
 	Doc:       expensiveListsDoc,
 	Observes:  condition.ExpensiveLists,
-	Needs:     []collectors.Any{apiserver.ListMetrics, apiserver.Latency, apiserver.ListBytes},
+	Needs:     []collectors.Any{apiserver.ListMetrics, apiserver.Latency, apiserver.ListBytes, apiserver.Requests},
 	Remedies: []checks.Remedy{
 		{
 			Title: "show the LIST requests in flight and their users",
@@ -62,9 +61,10 @@ func expensiveLists(p *checks.Pass) {
 		var fetched float64
 		var worst apiserver.Listing
 		var name string
+		own := ownLists(p, t)
 		for _, r := range slices.Sorted(maps.Keys(l.By)) {
 			fetched += l.By[r].Fetched.Window
-			x := ofOthers(p, r, l.By[r])
+			x := ofOthers(l.By[r], own[r].Count)
 			if wasted(x) > wasted(worst) {
 				worst, name = x, r
 			}
@@ -80,7 +80,7 @@ func expensiveLists(p *checks.Pass) {
 				Number("fetched", worst.Fetched.Window).Number("returned", worst.Returned.Window).With(condition.Resource, name)
 			continue
 		}
-		if !reportSlowLists(p, t) {
+		if !reportSlowLists(p, t, own) {
 			p.OK(t, "lists read %.0f objects from etcd %s", fetched, in).Number("fetched", fetched)
 		}
 	}
@@ -90,15 +90,15 @@ func expensiveLists(p *checks.Pass) {
 const slowList = 1.0
 
 // reportSlowLists names the resource whose lists took the most time, if they are slow. That is advice, because the SLO allows 30s.
-func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
+func reportSlowLists(p *checks.Pass, t collectors.Target, own map[string]metrics.Amount) bool {
 	latency, _ := checks.Of(p, apiserver.Latency, t) // apiserver-read-latency-slo reports the gap
 	var op apiserver.Operation
 	var slowest metrics.Histogram
 	var served float64 // including ktriage's own lists
 	for _, lists := range []map[apiserver.Operation]metrics.Latency{latency.Many.By, latency.CustomLists.By} {
 		for o, l := range lists {
-			own, took := ownLists(p, o.GroupResource())
-			h := metrics.Histogram{Count: l.Window.Count - own, Sum: l.Window.Sum - took.Seconds()}
+			others := metrics.Amount{Count: l.Window.Count, Seconds: l.Window.Sum}.Sub(own[o.GroupResource()])
+			h := metrics.Histogram{Count: others.Count, Sum: others.Seconds}
 			isSlow := h.Count >= 1 && h.Mean() >= slowList
 			if isSlow && cmp.Or(cmp.Compare(h.Sum, slowest.Sum), cmp.Compare(op.String(), o.String())) > 0 {
 				op, slowest, served = o, h, l.Window.Count
@@ -119,18 +119,20 @@ func reportSlowLists(p *checks.Pass, t collectors.Target) bool {
 	return true
 }
 
-func ownLists(p *checks.Pass, resource string) (n float64, took time.Duration) {
-	for _, own := range p.APITimings() {
-		if own.Listed == resource {
-			n, took = n+1, took+own.Elapsed
+// ownLists returns the LISTs that may have been ktriage's, by resource. A single one is enough for a finding, so those in doubt count too.
+func ownLists(p *checks.Pass, t collectors.Target) map[string]metrics.Amount {
+	own := map[string]metrics.Amount{}
+	traffic, _ := checks.Of(p, apiserver.Requests, t) // without it, all lists count as those of other clients
+	for _, r := range traffic.Rows {
+		if r.Verb == "LIST" {
+			own[r.GroupResource()] = own[r.GroupResource()].Add(r.Own.AtMost)
 		}
 	}
-	return n, took
+	return own
 }
 
 // ofOthers leaves out the share of the run's own LISTs. Those of Events by a field selector read them all.
-func ofOthers(p *checks.Pass, resource string, l apiserver.Listing) apiserver.Listing {
-	own, _ := ownLists(p, resource)
+func ofOthers(l apiserver.Listing, own float64) apiserver.Listing {
 	if others := l.Lists.Window - own; others < l.Lists.Window {
 		share := max(0, others) / max(1, l.Lists.Window)
 		l.Lists.Window, l.Fetched.Window, l.Returned.Window = max(0, others), share*l.Fetched.Window, share*l.Returned.Window

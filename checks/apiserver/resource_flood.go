@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -67,9 +68,6 @@ var (
 // resources, and those built-in ones that operators keep their own things in.
 // Of the others the control plane writes as many as it has pods and nodes.
 func floods(o apiserver.Operation) bool {
-	if o.Resource == "" || o.Aggregated() {
-		return false
-	}
 	if !o.InSLO() {
 		return true
 	}
@@ -93,9 +91,9 @@ func resourceFlood(p *checks.Pass) {
 	var writes, elapsed float64
 	for _, traffic := range known {
 		elapsed = max(elapsed, traffic.Elapsed.Seconds())
-		// What was refused is no write.
+		// A review stores nothing, and neither does a refused request.
 		for _, r := range traffic.Rows {
-			if !r.Write() || r.LongRunning() || len(r.Code) != 3 || r.Code[0] != '2' {
+			if isAccepted := strings.HasPrefix(r.Code, "2"); !r.Write() || !r.Stored() || !isAccepted {
 				continue
 			}
 			rate := r.Window / traffic.Elapsed.Seconds()

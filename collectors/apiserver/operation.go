@@ -41,8 +41,8 @@ func (o Operation) Of() string {
 // Stored reports whether the request is for something that the API servers keep
 // in their own store. Reviews and tokens are answered and forgotten.
 func (o Operation) Stored() bool {
-	return o.Resource != "" && !o.LongRunning() && !o.Aggregated() && o.Subresource != "token" &&
-		o.Group != "authentication.k8s.io" && o.Group != "authorization.k8s.io"
+	isReview := o.Group == "authentication.k8s.io" || o.Group == "authorization.k8s.io"
+	return o.Resource != "" && !o.LongRunning() && !o.Aggregated() && o.Subresource != "token" && !isReview
 }
 
 // operationLabels are the labels that tell an Operation.

@@ -10,8 +10,13 @@ import (
 type Row struct {
 	Operation
 	Code string // HTTP status; "0" of a connection that was taken over
+	// Growth includes ktriage's own requests, because they too show how often the server fails.
 	metrics.Growth
+	Own OwnShare
 }
+
+// OfOthers is the number of requests in the window, without ktriage's own.
+func (r Row) OfOthers() float64 { return r.Window - r.Own.Certain }
 
 // Failed reports whether the answer was a server error.
 func (r Row) Failed() bool { return len(r.Code) == 3 && r.Code[0] == '5' }
@@ -46,12 +51,18 @@ func (t Traffic) Sum(match func(Row) bool) metrics.Growth {
 	return g
 }
 
-// Rate is how many requests a second match, in the window.
+// Rate is how many requests a second match, in the window. It leaves out ktriage's own.
 func (t Traffic) Rate(match func(Row) bool) float64 {
 	if t.Elapsed <= 0 {
 		return 0
 	}
-	return t.Sum(match).Window / t.Elapsed.Seconds()
+	var n float64
+	for _, r := range t.Rows {
+		if match(r) {
+			n += r.OfOthers()
+		}
+	}
+	return n / t.Elapsed.Seconds()
 }
 
 // Requests counts the requests to each instance.
@@ -61,13 +72,9 @@ var Requests = windowFact("apiserver.requests", "the requests to each instance, 
 		if !w.Has(name) {
 			return Traffic{}, absent(w, 14, "apiserver_request_total")
 		}
-		type key struct {
-			Operation
-			code string
-		}
-		t := Traffic{Elapsed: w.Elapsed(), Broken: w.Broken, Uptime: w.Uptime()}
-		for k, g := range metrics.Growths(w, name, func(x metrics.Series) (key, bool) { return key{operationOf(x), x.Get("code")}, true }) {
-			t.Rows = append(t.Rows, Row{k.Operation, k.code, g})
+		t, own := Traffic{Elapsed: w.Elapsed(), Broken: w.Broken, Uptime: w.Uptime()}, OwnSharesIn(w)
+		for k, g := range metrics.Growths(w, name, func(x metrics.Series) (outcome, bool) { return outcomeOf(x), true }) {
+			t.Rows = append(t.Rows, Row{Operation: k.Operation, Code: k.code, Growth: g, Own: own[k]})
 		}
 		return t, nil
 	},
@@ -87,14 +94,10 @@ var Terminations = windowFact("apiserver.terminations", "request terminations pe
 		if m := minor(w); m != 0 && m < 17 {
 			return t, absent(w, 17, "apiserver_request_terminations_total")
 		}
-		type key struct {
-			Operation
-			code string
-		}
-		for k, g := range metrics.Growths(w, "apiserver_request_terminations_total", func(x metrics.Series) (key, bool) {
-			return key{operationOf(x), x.Get("code")}, x.Get("component") != "aggregator"
+		for k, g := range metrics.Growths(w, "apiserver_request_terminations_total", func(x metrics.Series) (outcome, bool) {
+			return outcomeOf(x), x.Get("component") != "aggregator"
 		}) {
-			t.Rows = append(t.Rows, Row{k.Operation, k.code, g})
+			t.Rows = append(t.Rows, Row{Operation: k.Operation, Code: k.code, Growth: g})
 		}
 		return t, nil
 	},

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/metrics"
 	"github.com/ktriage/ktriage/collectors/redact"
 )
 
@@ -84,6 +85,9 @@ type header struct {
 	// Families are those that were wanted of a Scrape. Recordings of before
 	// this was kept do not say.
 	Families []string `json:"families,omitempty"`
+
+	// Own is nil in older captures, and empty if ktriage had sent nothing to the server.
+	Own []metrics.OwnCounter `json:"own,omitzero"`
 
 	// Set in runs that use Prometheus; see collectors.Reply.
 	Dropped    []string `json:"dropped,omitempty"`

@@ -98,7 +98,7 @@ func (r *Recorder) Record(req collectors.Request, page int, reply *collectors.Re
 		if reply.Date.IsZero() {
 			h.Date = time.Time{}
 		}
-		h.Families = held(req, reply)
+		h.Families, h.Own = held(req, reply), reply.Own
 		h.Dropped, h.NativeOnly, h.Stored, h.NotStored = reply.Dropped, reply.NativeOnly, reply.Stored, reply.NotStored
 		if req.Verb == collectors.Get && strings.HasPrefix(req.URL, "kube:/api") {
 			body = allowlist.Metadata(stored.Reduce(req.URL, body))

@@ -204,6 +204,7 @@ func (rec *Capture) Fetch(ctx context.Context, q collectors.Request) (*collector
 	return &collectors.Reply{
 		At: r.At, Date: r.Date, Elapsed: time.Duration(r.ElapsedNS), Status: r.Status, From: r.From, Media: r.Media, Cert: r.Cert,
 		Families: r.Families, Dropped: r.Dropped, NativeOnly: r.NativeOnly, Stored: r.Stored, NotStored: r.NotStored, Body: body,
+		Own: rec.ownRequestsAt(r.header),
 	}, nil
 }
 

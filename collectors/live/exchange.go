@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/internal/ledger"
+	"github.com/ktriage/ktriage/collectors/metrics"
 )
 
 // An answer is an HTTP response whose body is still coming.
@@ -20,6 +22,7 @@ type answer struct {
 	*http.Response
 	at      time.Time
 	elapsed time.Duration
+	own     []metrics.OwnCounter // of a scrape
 }
 
 // drop gives up an answer whose body is not wanted.
@@ -27,14 +30,20 @@ func (a *answer) drop() { a.Body.Close() }
 
 // reply makes a Reply of an answer.
 func (a *answer) reply(from string) *collectors.Reply {
-	r := &collectors.Reply{At: a.at, Elapsed: a.elapsed, Status: a.StatusCode, From: from, Media: a.Header.Get("Content-Type"), Body: a.Body}
+	r := &collectors.Reply{At: a.at, Elapsed: a.elapsed, Status: a.StatusCode, From: from, Media: a.Header.Get("Content-Type"), Body: a.Body, Own: a.own}
 	if d, err := http.ParseTime(a.Header.Get("Date")); err == nil {
 		r.Date = d
 	}
-	if a.TLS != nil && len(a.TLS.PeerCertificates) > 0 {
-		r.Cert = certOf(a.TLS.PeerCertificates[0])
-	}
+	r.Cert = serverCert(a.Response)
 	return r
+}
+
+// serverCert returns nil for a response without TLS.
+func serverCert(resp *http.Response) *collectors.Cert {
+	if resp.TLS == nil || len(resp.TLS.PeerCertificates) == 0 {
+		return nil
+	}
+	return certOf(resp.TLS.PeerCertificates[0])
 }
 
 // exchange sends one request and returns its answer, whatever it is, as soon as
@@ -76,6 +85,10 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 	})
 	defer connecting.Stop()
 
+	var finishedBefore ledger.Counts
+	if a.Verb == collectors.Scrape {
+		finishedBefore = s.sent.Finished()
+	}
 	resp, err := roundTrip(inner, rt, req.WithContext(httptrace.WithClientTrace(inner, t.hooks())))
 	limit, isLate := answerBy.stop()
 	if err == nil && isLate {
@@ -96,16 +109,25 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 	if a.stream > 0 {
 		release() // as in the API server, an established watch holds no slot
 	}
+	at, elapsed := t.answered()
+	got := &answer{Response: resp, at: at, elapsed: elapsed}
+	server := ledger.ServerAt(a.way, serverCert(resp))
+	finish := s.sent.Add(ledger.Response{
+		Server: server, Method: req.Method, Path: a.pathOf(req), IsWatch: req.URL.Query().Has("watch"), Status: resp.StatusCode, Elapsed: elapsed,
+	})
+	if a.Verb == collectors.Scrape {
+		got.own = s.sent.Counters(server, finishedBefore)
+	}
 	timer := time.AfterFunc(s.config.BodyTimeout+a.stream, func() { cancel(errTooLong) })
 	b := &body{body: resp.Body, outer: ctx, inner: inner, way: way, timeout: s.config.BodyTimeout, budget: func() error { return s.limit.mayGoOn(a.Request) }}
 	b.done = sync.OnceFunc(func() {
 		timer.Stop()
 		cancel(errClosed)
 		s.limit.brought(a.Request, b.read)
+		finish()
 		release()
 	})
 	resp.Body = b
-	at, elapsed := t.answered()
 	if serviceOf(a) != kubelet {
 		s.busy.observe(addr, elapsed, s.config)
 	}
@@ -114,7 +136,7 @@ func (s *Source) exchange(ctx context.Context, way, addr string, rt http.RoundTr
 	} else {
 		s.limit.eased(addr)
 	}
-	return &answer{Response: resp, at: at, elapsed: elapsed}, nil
+	return got, nil
 }
 
 // serviceOf says what has to work for an attempt to be answered. Objects are

@@ -56,6 +56,7 @@ func (s *Source) currentMetricsToken(ctx context.Context, a attempt, k *kube) (s
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Accept", "application/json")
+	a.way = "kube:/" // this request goes to the API server, not to the pod
 	got, gap := s.exchangeWithAPI(ctx, who, k.breakerKey(), k.rt, req, k.routed(a))
 	if gap != nil {
 		return "", gap

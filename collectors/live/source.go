@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/internal/ledger"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/model/sample"
 )
@@ -18,6 +19,7 @@ type Source struct {
 	breaker    *breaker
 	busy       busyServers
 	refusals   refusals
+	sent       ledger.Ledger
 	looks      *looks
 	transports *transports
 	tunnels    *tunnels

@@ -61,12 +61,13 @@ type Set struct {
 	series map[string][]Series // by sample name, _bucket and the like included
 	types  map[string]string   // by family name
 	missed func(name string)   // see OnMiss; may be nil
+	own    []OwnCounter
 }
 
 // OnMiss returns a view of the set that calls f with each name that is looked up
 // and has no series. It shows whether a result depends on a metric's absence.
 func (s *Set) OnMiss(f func(name string)) *Set {
-	return &Set{series: s.series, types: s.types, missed: f}
+	return &Set{series: s.series, types: s.types, missed: f, own: s.own}
 }
 
 func (s *Set) miss(names ...string) {

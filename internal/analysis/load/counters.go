@@ -138,12 +138,13 @@ func (in *interval) add(w metrics.Window) {
 			add(in.row(d), d, d.Value/w.Elapsed().Seconds())
 		}
 	}
-	each(requestsTotal, (*Traffic).addRequests)
+	isOnlyOwn := in.addRequestsOfOthers(w)
 	each(apiserver.ResponseBytes, func(t *Traffic, x metrics.Series, rate float64) {
-		switch x.Get("verb") {
-		case "LIST":
+		switch verb := x.Get("verb"); {
+		case isOnlyOwn[requestKind{resource: t, verb: verb}]:
+		case verb == "LIST":
 			t.ListBytes += rate
-		case "GET":
+		case verb == "GET":
 			t.GetBytes += rate
 		}
 	})
@@ -157,14 +158,22 @@ func (in *interval) add(w metrics.Window) {
 		}
 	})
 	merged := false
-	each(listedObjects, func(t *Traffic, x metrics.Series, rate float64) {
+	eachListed := func(family string, add func(t *Traffic, x metrics.Series, rate float64)) {
+		each(family, func(t *Traffic, x metrics.Series, rate float64) {
+			if isOnlyOwn[requestKind{resource: t, verb: "LIST"}] {
+				rate = 0
+			}
+			add(t, x, rate)
+		})
+	}
+	eachListed(listedObjects, func(t *Traffic, x metrics.Series, rate float64) {
 		t.Listed += rate
 		if storage := x.Get("storage"); storage != "" && storage != "etcd" {
 			t.FromCache, merged = t.FromCache+rate, true
 		}
 	})
 	if !merged {
-		each(cachedObjects, func(t *Traffic, _ metrics.Series, rate float64) {
+		eachListed(cachedObjects, func(t *Traffic, _ metrics.Series, rate float64) {
 			t.Listed, t.FromCache = t.Listed+rate, t.FromCache+rate
 		})
 	}
@@ -190,6 +199,27 @@ func (in *interval) add(w metrics.Window) {
 	for _, x := range w.Last.Series(storedBytes) {
 		in.row(x).StoredBytes = max(in.row(x).StoredBytes, x.Value)
 	}
+}
+
+// A requestKind is a verb on a resource.
+type requestKind struct {
+	resource *Traffic
+	verb     string
+}
+
+// addRequestsOfOthers adds the requests that were not ktriage's own, and returns the kinds that only ktriage sent.
+// Bytes and listed objects are not counted by client, so ktriage's share of them is known only for those kinds.
+func (in *interval) addRequestsOfOthers(w metrics.Window) (isOnlyOwn map[requestKind]bool) {
+	own, isOnlyOwn := apiserver.OwnSharesIn(w), map[requestKind]bool{}
+	for _, x := range deltas(w, requestsTotal) {
+		t, others := in.row(x), max(0, x.Value-own.Of(x).Certain)
+		t.addRequests(x, others/w.Elapsed().Seconds())
+		if kind := (requestKind{resource: t, verb: x.Get("verb")}); x.Value > 0 {
+			wasOnlyOwn, isKnown := isOnlyOwn[kind]
+			isOnlyOwn[kind] = others == 0 && (wasOnlyOwn || !isKnown)
+		}
+	}
+	return isOnlyOwn
 }
 
 // deltas returns the series of a family with their growth as the value.

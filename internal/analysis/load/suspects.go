@@ -54,7 +54,7 @@ func (in interval) suspicion(resource string) Suspicion {
 	}
 	writes := t.Writes() + t.Conflicts
 	lists := t.Lists + t.RejectedLists
-	// ktriage itself lists some resources a few times during the window.
+	// A few lists are usual, and they may be those of another run of ktriage.
 	heavy := (t.ListVolume() >= 1<<20 || t.Listed >= 100) && t.Listed*seconds >= 4*t.Objects
 	s := Suspicion{
 		Writes: writes*seconds >= 4 && (writes >= usual || t.Writes()*t.writeSize() >= 100<<10),

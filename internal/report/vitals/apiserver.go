@@ -72,11 +72,11 @@ func addTraffic(t collectors.Target, tr apiserver.Traffic, add func(Vital)) {
 	asked := func(r apiserver.Row) bool { return !r.Health() }
 	rate("qps", asked)
 	rate("qps read", func(r apiserver.Row) bool { return r.Read() && !r.LongRunning() && asked(r) })
-	rate("qps write", func(r apiserver.Row) bool { return r.Changes() && !r.LongRunning() })
+	rate("qps write", func(r apiserver.Row) bool { return r.Changes() && r.Stored() })
 	rate("qps watch", watches)
 	verbs := map[string]bool{}
 	for _, r := range tr.Rows {
-		if asked(r) && r.Window > 0 && !watches(r) {
+		if asked(r) && r.OfOthers() > 0 && !watches(r) {
 			verbs[r.Verb] = true
 		}
 	}
