@@ -3,7 +3,6 @@ package certificates
 import (
 	_ "embed"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -12,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/inventory"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed serving_expiring.md
@@ -85,7 +85,7 @@ func rest(p *checks.Pass) {
 		}
 		chain, gap := checks.Of(p, inventory.Served, x.Target())
 		if gap != nil {
-			if x.Kind == inventory.Kubelet && sentInternalError(gap) {
+			if x.Kind == inventory.Kubelet && interpret.TLSInternalError.In(gap.Detail) {
 				gap = collectors.Gapf(collectors.Unreachable, "the kubelet shows no serving certificate: it aborts the handshake with \"tls: internal error\"")
 			}
 			if x.Kind == inventory.Kubelet && gap.Reason == collectors.Unreachable {
@@ -102,12 +102,6 @@ func rest(p *checks.Pass) {
 		}
 		says(p, x.Target(), s, leaf, inventory.Served)
 	}
-}
-
-// sentInternalError reports whether a server aborted the TLS handshake for a reason of its own. Older captures call
-// that a rejected client certificate.
-func sentInternalError(g *collectors.Gap) bool {
-	return strings.Contains(g.Detail, "tls: internal error") || strings.Contains(g.Detail, "rejected: internal error")
 }
 
 func judge(p *checks.Pass, of string, f *collectors.Fact[collectors.Cert]) {

@@ -10,7 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/apiserver"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/internal/model/principal"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // A rejection is what keeps a client from writing. Any field but by may be empty.
@@ -93,9 +93,6 @@ func (x rejection) blame(v *checks.Verdict) *checks.Verdict {
 	return rejectedBy(v.Remedy(repair), x.by)
 }
 
-// denial matches RBAC's message. Source: k8s.io/apiserver, pkg/endpoints/handlers/responsewriters/errors.go.
-var denial = lazyregexp.New(`User "([^"]+)" cannot ([a-z]+) resource "([a-z0-9-]+)(/[a-z]+)?" in API group "([a-z0-9.-]*)"`)
-
 // grant names the permission that lets the request pass. It has no command, because whoever may
 // create an Event can write its message, and so choose the user and the permission.
 func (x rejection) grant() checks.Remedy {
@@ -103,14 +100,14 @@ func (x rejection) grant() checks.Remedy {
 		return checks.Remedy{Title: "give " + x.client + " valid credentials of its own", Risk: checks.Disruptive}
 	}
 	r := checks.Remedy{Title: "grant " + x.client + " the permission that the error names", Risk: checks.Disruptive}
-	m := denial().FindStringSubmatch(x.message)
-	if m == nil {
+	denied := interpret.DeniedRequest.Find(x.message)
+	if denied == nil {
 		return r
 	}
-	user, verb, resource := m[1], m[2], m[3]
-	if m[5] != "" {
-		resource += "." + m[5]
+	resource := denied["resource"]
+	if denied["group"] != "" {
+		resource += "." + denied["group"]
 	}
-	r.Title, r.If = "grant the missing permission", fmt.Sprintf("%s is meant to %s %s", user, verb, resource+m[4])
+	r.Title, r.If = "grant the missing permission", fmt.Sprintf("%s is meant to %s %s", denied["user"], denied["verb"], resource+denied["subresource"])
 	return r
 }

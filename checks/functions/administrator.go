@@ -1,19 +1,19 @@
 package functions
 
 import (
-	"strings"
-
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
+	"github.com/ktriage/ktriage/internal/model/principal"
 )
 
 // deniesAdministrator reports whether a request with the certificate of kubeadm's admin.conf was forbidden. That user is bound
 // to cluster-admin, so unlike anybody else's denial, this one shows that the API server has lost the binding or ignores it.
 func deniesAdministrator(p *checks.Pass, gap *collectors.Gap) bool {
 	access, _ := checks.One(p, cluster.HowReached)
-	return gap.HTTPStatus == 403 && gap.Hop == "" && strings.Contains(gap.Message, `User "kubernetes-admin" cannot`) && validClient(access, p)
+	isForbidden := gap.HTTPStatus == 403 && gap.Hop == ""
+	return isForbidden && principal.DeniedIn(gap.Message) == "kubernetes-admin" && validClient(access, p)
 }
 
 var administratorRemedies = []checks.Remedy{

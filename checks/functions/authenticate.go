@@ -3,7 +3,6 @@ package functions
 import (
 	_ "embed"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -11,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/functions"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed authenticate.md
@@ -40,7 +40,7 @@ func authenticate(p *checks.Pass, t collectors.Target) string {
 	_, gap := checks.One(p, cluster.NodeSummary)
 	proxies := failingProxies(p)
 	i := slices.IndexFunc(proxies, func(x collectors.Answer[functions.Errors]) bool {
-		return strings.Contains(x.Value.Message, "Unauthorized")
+		return interpret.CredentialsRejected.In(x.Value.Message)
 	})
 	switch {
 	case i >= 0:

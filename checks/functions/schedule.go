@@ -112,7 +112,7 @@ func closedNodes(m pods.Message) (byState, byTaint int) {
 		switch {
 		case r.Kind == pods.Taint && !kube.IsManagedTaint(r.TaintKey()):
 			byTaint += r.Nodes
-		case r.Kind.ClosesNode(), r.Text == "Too many pods":
+		case r.Kind.ClosesNode(), r.IsPodLimit():
 			byState += r.Nodes
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -19,7 +18,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 //go:embed start_pods.md
@@ -172,15 +170,9 @@ func independentFailures(all []pods.Waiter, events map[string]pods.Told) bool {
 	})
 }
 
-// brokenPlugin matches a CNI plugin that is not installed, cannot reach its agent, or has no addresses left.
-var brokenPlugin = lazyregexp.New(`failed to find plugin|connect: connection refused|no such file or directory|no IP addresses available in range set`)
-
-// isOfNodeNetwork reports whether an Event shows that the node's own pod network is broken. Multus also calls the plugins
-// that a pod asks for, so only its own absence counts.
+// isOfNodeNetwork reports whether an Event shows that the node's own pod network is broken.
 func isOfNodeNetwork(e pods.Told) bool {
-	mayBeOfPod := strings.Contains(e.Message, "multus") && !strings.Contains(e.Message, `failed to find plugin "multus`)
-	isOfPlugin := strings.Contains(e.Message, "failed to setup network for sandbox") && !mayBeOfPod
-	return isSandboxFailure(e) && isOfPlugin && brokenPlugin().MatchString(e.Message)
+	return isSandboxFailure(e) && interpret.NodeNetworkBroken.In(e.Message)
 }
 
 // stopsAllPods reports whether an Event has an error that every new pod of the node meets, such as a wrong cgroup driver.
@@ -194,7 +186,7 @@ func hasFlag(e pods.Told, flag interpret.Flag) bool {
 
 // everyPodsFault reports whether an Event is about what all pods need, unlike an image or a volume of their own.
 func everyPodsFault(e pods.Told) bool {
-	return isSandboxFailure(e) || (e.Reason == "FailedMount" && strings.Contains(e.Message, `"kube-api-access-`))
+	return isSandboxFailure(e) || (e.Reason == "FailedMount" && interpret.TokenVolume.In(e.Message))
 }
 
 func isSandboxFailure(e pods.Told) bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed component_unhealthy.md
@@ -99,9 +100,9 @@ func reportUnhealthy(p *checks.Pass, n host.Node, e host.Endpoint) {
 	} else {
 		why.Explain(v)
 	}
-	if strings.Contains(e.Body, "[-]etcd") {
+	if slices.ContainsFunc(failedChecks(e.Body), func(name string) bool { return strings.HasPrefix(name, "etcd") }) {
 		v.Blames(condition.EtcdUnreachable)
-	} else if strings.Contains(e.Body, "ALARM NOSPACE") {
+	} else if interpret.EtcdNoSpace.In(e.Body) {
 		v.Blames(condition.NoSpaceAlarm)
 	}
 }
@@ -132,15 +133,20 @@ func response(e host.Endpoint) string {
 	return cmp.Or(e.Failed, fmt.Sprintf("HTTP %d, %s", e.Status, cmp.Or(failing(e.Body), oneLine(e.Body))))
 }
 
-// failing lists the checks that a verbose answer marks as failed, or returns "".
-func failing(body string) string {
-	var out []string
+// failedChecks returns the checks that a verbose answer marks as failed.
+func failedChecks(body string) (out []string) {
 	for line := range strings.Lines(body) {
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), "[-]"); ok {
 			name, _, _ = strings.Cut(name, " ")
 			out = append(out, name)
 		}
 	}
+	return out
+}
+
+// failing lists those checks, or returns "".
+func failing(body string) string {
+	out := failedChecks(body)
 	if len(out) == 0 {
 		return ""
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed etcd_no_leader.md
@@ -101,7 +102,7 @@ func etcdNoLeader(p *checks.Pass) {
 		switch {
 		case e.Status == 0:
 			p.Unknown(t, collectors.Gapf(collectors.Unreachable, "%s: %s", e.URL, e.Failed)).On(condition.Etcd, "")
-		case e.Status != 200 && strings.Contains(strings.ToUpper(e.Body), "NO LEADER"):
+		case e.Status != 200 && interpret.EtcdNoLeader.In(e.Body):
 			v := p.Critical(t, "the member is running but has no leader").
 				Saw(host.Health, "answer", oneLine(e.Body), "", "etcd's /health").With(condition.Role, string(host.Etcd))
 			if describePeers(p, v) {

@@ -11,6 +11,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/program"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -36,17 +37,13 @@ func downReason(x program.Program, ends host.Tails, last program.Exit) reason.Re
 	return reason.Reason{}
 }
 
-// startErrors mark the kubelet's errors about starting a pod. Its other errors about a
-// static pod, on status updates and mirror pods, only show that the API server is down.
-var startErrors = []string{"Error syncing pod", "MountVolume.SetUp failed", "Failed to admit pod"}
-
 // startError returns the kubelet's latest error in starting a component, or "" if the
 // container did start.
 func startError(r host.Role, kubelet host.Tail) string {
 	for _, line := range slices.Backward(kubelet.Lines) {
-		has := func(s string) bool { return strings.Contains(line, s) }
-		if (has("kube-system/"+string(r)+"-") || has(`"`+string(r)+"-")) && slices.ContainsFunc(startErrors, has) {
-			if has("CrashLoopBackOff") {
+		namesPod := strings.Contains(line, "kube-system/"+string(r)+"-") || strings.Contains(line, `"`+string(r)+"-")
+		if namesPod && interpret.PodNotStarted.In(line) {
+			if interpret.CrashLoop.In(line) {
 				return ""
 			}
 			return line

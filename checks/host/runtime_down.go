@@ -12,7 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/systemd"
 )
 
@@ -73,9 +73,6 @@ func runtimeDown(p *checks.Pass) {
 	}
 }
 
-// criNotLoaded matches containerd's warning about a CRI plugin that it goes on without (services/server/server.go).
-var criNotLoaded = lazyregexp.New(`failed to load plugin.*io\.containerd\.(grpc\.v1\.cri|cri\.v1\.)`)
-
 // recentEdit is how long ago a change of the runtime's configuration is worth naming beside its failure (heuristic).
 const recentEdit = time.Hour
 
@@ -114,7 +111,7 @@ func reportRuntimeDown(p *checks.Pass, t collectors.Target, n host.Node, r host.
 		}
 	}
 	if run.Outcome == systemd.NotLogged {
-		if i := slices.IndexFunc(run.Output, criNotLoaded().MatchString); i >= 0 {
+		if i := slices.IndexFunc(run.Output, interpret.CRIPluginNotLoaded.In); i >= 0 {
 			v.WithCause("running without its CRI plugin, which failed to load").Quote(quoteLine(run.Output[i])).
 				Blames(condition.RuntimeMisconfigured).Flag(condition.Failure).Observation.Says = condition.NamesCause
 			offerUnitSteps(p, v, service, systemd.Exited)

@@ -13,7 +13,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // maxHeads is how many hits are compared with all others to find the one that heads a finding.
@@ -106,30 +105,31 @@ func sharingAcross(head assessment, all []assessment, spreads bool) (w impact.Wa
 	return w, nodes
 }
 
-// failedSync matches the ReplicaSet controller's message about a rejected pod (pkg/controller/replicaset/replica_set.go).
-var failedSync = lazyregexp.New(`sync \\?"([\w.-]+/[\w.-]+)\\?" failed with pods `)
-
-// loggedClaim matches the key with which the volume controllers name a claim (pkg/controller/volume).
-var loggedClaim = lazyregexp.New(` (?:PVC|pvc|claim|claimKey)="([\w.-]+/[\w.-]+)"`)
-
 const claimKind = "persistentvolumeclaim"
 
 // objectOf returns the object of an Event or a status, or the pod, ReplicaSet or claim that a log line names.
 func objectOf(h logs.Hit) (kind, namespace, name string) {
 	object := h.Object
-	if _, rest, ok := strings.Cut(h.Sample, ` pod="`); ok && object == "" {
-		pod, _, _ := strings.Cut(rest, `"`)
-		object = "pod/" + pod
-	}
-	if m := failedSync().FindStringSubmatch(h.Sample); m != nil && object == "" {
-		object = "replicaset/" + m[1]
-	}
-	if m := loggedClaim().FindStringSubmatch(h.Sample); m != nil && object == "" {
-		object = claimKind + "/" + m[1]
+	if object == "" {
+		object = loggedObject(h.Sample)
 	}
 	kind, name, _ = strings.Cut(object, "/")
 	if ns, short, ok := strings.Cut(name, "/"); ok {
 		namespace, name = ns, short
 	}
 	return kind, cmp.Or(namespace, h.Entities["namespace"]), name
+}
+
+// loggedObject returns the pod, ReplicaSet or claim that a log line names, as KIND/NAMESPACE/NAME, or "".
+func loggedObject(line string) string {
+	if names := interpret.PodKey.Find(line); names != nil {
+		return "pod/" + names["pod"]
+	}
+	if names := interpret.ReplicaSetRejected.Find(line); names != nil {
+		return "replicaset/" + names["replicaset"]
+	}
+	if names := interpret.ClaimKey.Find(line); names != nil {
+		return claimKind + "/" + names["claim"]
+	}
+	return ""
 }

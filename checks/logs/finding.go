@@ -174,8 +174,8 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 	}
 	if a.isEvent() && strings.HasPrefix(a.hit.Sample, "FailedCreate:") {
 		v.With(condition.Creator, a.hit.Object)
-	} else if m := failedSync().FindStringSubmatch(a.hit.Sample); m != nil {
-		v.With(condition.Creator, "replicaset/"+m[1])
+	} else if names := interpret.ReplicaSetRejected.Find(a.hit.Sample); names != nil {
+		v.With(condition.Creator, "replicaset/"+names["replicaset"])
 	}
 	v.With(a.Setting()).With(setup.RefersTo, a.References()...)
 	for _, at := range attributes {

@@ -9,7 +9,6 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // apiKinds restores the spelling of kinds, which hits keep in lower case.
@@ -31,13 +30,10 @@ func apiKind(name string) condition.RefKind {
 	return condition.RefKind(name)
 }
 
-// crashingPod matches the name and namespace in the kubelet's message about a container in CrashLoopBackOff.
-var crashingPod = lazyregexp.New(`restarting failed container=\S+ pod=([a-z0-9.-]+)_([a-z0-9-]+)\(`)
-
 // subjectRef returns what a hit is about, or the zero Ref if that is just what its target names.
 func (r reading) subjectRef(t collectors.Target) condition.Ref {
 	kind, namespace, name := objectOf(r.hit)
-	crashing := crashingPod().FindStringSubmatch(r.hit.Sample)
+	crashing := interpret.CrashingPod.Find(r.hit.Sample)
 	switch pod := r.log.Container; {
 	case r.remote() != "":
 	case kind == "node":
@@ -49,7 +45,7 @@ func (r reading) subjectRef(t collectors.Target) condition.Ref {
 	case t.Component == collectors.Pods && t.Name != "" && pod.Pod != "":
 		return condition.Ref{Kind: "Pod", Namespace: pod.Namespace, Name: pod.Pod, Node: t.Node}
 	case crashing != nil && r.Entities["container"] != "": // the kubelet only reports it
-		return condition.Ref{Kind: condition.RefPod, Namespace: crashing[2], Name: crashing[1], Node: t.Node}
+		return condition.Ref{Kind: condition.RefPod, Namespace: crashing["namespace"], Name: crashing["name"], Node: t.Node}
 	case t.Component == collectors.Nodes && r.daemon() == condition.Kubelet: // the node has other writers
 		ref := condition.Ref{Kind: condition.RefProcess, Program: condition.Kubelet, Node: t.Node}
 		if t.Node == "" && t.Name != r.hit.Emitter {

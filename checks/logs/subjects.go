@@ -17,7 +17,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
 
 // A subject is a kind of object that messages are about. One that is gone, or has been healthy
@@ -144,23 +143,20 @@ func stallPassed(p *checks.Pass, _ string, r reading) string {
 	return "the error was brief, and the node has sent a heartbeat since then"
 }
 
-// podNamed matches the pod in a kubelet's message about a container or a volume.
-var podNamed = lazyregexp.New(`\bpod[= ]\\?"(?:([a-z0-9-]+)/)?([a-z0-9.-]+)\\?"`)
-
 // podRecovered ends a kubelet's message about a pod that is gone, or has become Ready since. A pod that was Ready all
 // along shows nothing: it survives the loss of its ConfigMap. The same error may be that of the node's other pods too.
 func podRecovered(p *checks.Pass, _ string, r reading) string {
 	kind, blames := r.Condition()
-	named, node := podNamed().FindStringSubmatch(r.hit.Sample), r.node()
+	named, node := interpret.NamedPod.Find(r.hit.Sample), r.node()
 	pods, _ := checks.One(p, placedPods)
 	beats, _ := checks.One(p, heartbeats)
 	switch {
 	case named == nil, !r.precedes(beats[node], 0): // without a heartbeat, the statuses may be stale
 		return ""
-	case trait.HarmOf(kind) == trait.Nodes, trait.HarmOf(blames) == trait.Nodes, strings.HasSuffix(named[2], "-"+node):
+	case trait.HarmOf(kind) == trait.Nodes, trait.HarmOf(blames) == trait.Nodes, strings.HasSuffix(named["name"], "-"+node):
 		return "" // the node's fault outlasts the pod, and a static pod may have no object
 	}
-	namespace, name := named[1], named[2]
+	namespace, name := named["namespace"], named["name"]
 	family := name[:strings.LastIndexByte(name, '-')+1]
 	listed, exists := false, false
 	for _, x := range pods {

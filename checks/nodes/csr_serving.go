@@ -14,26 +14,25 @@ import (
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/collectors/scheduler"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // mostApproved is how many CSRs one command names. An operator cannot verify more at a time.
 const mostApproved = 10
 
-// noServingCertificate is the TLS alert of a kubelet that waits for its first serving certificate.
-const noServingCertificate = "tls: internal error"
-
-// withoutCertificate returns the nodes whose kubelet sent that alert during this run.
+// withoutCertificate returns the nodes whose kubelet sent the TLS alert "internal error" during this run.
+// It does so while it waits for its first serving certificate.
 func withoutCertificate(p *checks.Pass) map[string]bool {
 	out := map[string]bool{}
 	reads, _ := checks.All(p, functions.Kubelets) // without these, the CSRs are judged by their age
 	for _, a := range reads {
-		if strings.Contains(a.Value.Failure, noServingCertificate) {
+		if interpret.TLSInternalError.In(a.Value.Failure) {
 			out[a.Target.Node] = true
 		}
 	}
 	forwards, _ := checks.All(p, scheduler.Forwarded)
 	for _, a := range forwards {
-		if a.Gap != nil && a.Gap.Hop != "" && strings.Contains(a.Gap.Message, noServingCertificate) {
+		if a.Gap != nil && a.Gap.Hop != "" && interpret.TLSInternalError.In(a.Gap.Message) {
 			out[cmp.Or(a.Target.Node, a.Target.Name)] = true
 		}
 	}

@@ -83,7 +83,7 @@ func workloadName(w pods.Waiter) string {
 func waitsForPodLimit(g pods.Group) bool {
 	full, otherwiseShort := 0, 0
 	for _, r := range g.Reasons {
-		if r.Text == "Too many pods" {
+		if r.IsPodLimit() {
 			full += r.Nodes
 		} else if r.Kind == pods.Resources {
 			otherwiseShort += r.Nodes

@@ -2,7 +2,6 @@ package pods
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -82,16 +81,4 @@ func (b blocker) annotate(v *checks.Verdict, shared bool) {
 	if shared {
 		v.Blames(b.cause).With(condition.StorageClass, b.class)
 	}
-}
-
-// fromExtender reports whether a SchedulerError is that of a call to an extender.
-// The scheduler prefixes a plugin's error with the plugin's name, and passes an
-// extender's on as it is. Source: kubernetes, pkg/scheduler/extender.go.
-func fromExtender(message string) bool {
-	if rest, ok := strings.CutPrefix(message, `Post "`); ok {
-		address, _, _ := strings.Cut(rest, `"`)
-		u, err := url.Parse(address)
-		return err == nil && !strings.Contains(u.Path, "/namespaces/")
-	}
-	return strings.Contains(message, " with extender at URL ")
 }

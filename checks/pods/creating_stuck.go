@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -98,7 +97,7 @@ func failingToStart(p *checks.Pass) bool {
 		who += " on " + head.Node()
 	}
 	switch name := podName(head.Example); {
-	case head.Pods == 1 && strings.HasPrefix(name, "the pod"):
+	case head.Pods == 1 && isUnnamed(head.Example):
 		who = name + " has"
 	case head.Pods == 1:
 		who += ", " + name + ", has"

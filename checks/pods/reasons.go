@@ -35,7 +35,7 @@ func named(count int, example, end string) string {
 	switch {
 	case count != 1:
 		return fmt.Sprintf("%s, such as %s%s", checks.Count(count, "pod"), name, end)
-	case strings.HasPrefix(name, "the pod"):
+	case isUnnamed(example):
 		return name
 	}
 	return "pod " + name
@@ -60,9 +60,15 @@ func been(g pods.Group, state string) string {
 	return named(g.Count, g.Example, ",") + " are " + state
 }
 
-// podName writes NAMESPACE/NAME. A pod that a file does not name is known by its FILE:LINE, which no real name can be.
+// isUnnamed reports whether a file does not name a pod. The pod is then known by its FILE:LINE, which no real name can be.
+func isUnnamed(id string) bool {
+	_, name, _ := strings.Cut(id, "/")
+	return strings.Contains(name, ":")
+}
+
+// podName writes NAMESPACE/NAME, or the place of a pod without a name.
 func podName(id string) string {
-	if _, name, _ := strings.Cut(id, "/"); strings.Contains(name, ":") {
+	if _, name, _ := strings.Cut(id, "/"); isUnnamed(id) {
 		return "the pod in " + name
 	}
 	return strings.TrimPrefix(id, "/")

@@ -2,7 +2,6 @@ package pods
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -10,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // unprovisioned reports the pods for which a node is chosen, and whose StorageClass's provisioner fails or is missing.
@@ -54,7 +54,7 @@ func onlyAwaitsVolume(p *checks.Pass, g pods.Group, failedProvisioners []string)
 	volumes, _ := checks.One(p, pods.Volumes)
 	w := exampleOf(p, g)
 	_, volume, waits := pods.Makes(volumes, w)
-	wasRetried := strings.Contains(w.Raw, "the object has been modified") || strings.Contains(w.Raw, "could not find v1.PersistentVolumeClaim")
-	isOfProvisioner := strings.Contains(w.Raw, `"VolumeBinding"`) && slices.Contains(failedProvisioners, volume.By)
+	wasRetried := interpret.StaleSchedulerCache.In(w.Raw)
+	isOfProvisioner := interpret.VolumeBindingPlugin.In(w.Raw) && slices.Contains(failedProvisioners, volume.By)
 	return waits && (wasRetried || isOfProvisioner)
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed unschedulable.md
@@ -186,10 +187,7 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 // withoutPluginStatus drops the bare "not found" that a PostFilter plugin appends to the scheduler's message when it has
 // no state for the pod. It is not about any object.
 func withoutPluginStatus(message string) string {
-	if rest, ok := strings.CutSuffix(message, ". not found"); ok {
-		return rest + "."
-	}
-	return message
+	return strings.TrimSuffix(message, interpret.MissingPluginState.Find(message)["suffix"])
 }
 
 // sortByImpact puts first the group that should head the finding. Those inside their grace period come last.
@@ -231,7 +229,7 @@ func failing(p *checks.Pass, c pods.Census, failedProvisioners []string) {
 		return
 	}
 	all := pods.Census{Groups: groups}.Sum(pods.Failing)
-	extender, diagnosis := fromExtender(exampleOf(p, groups[0]).Raw), ""
+	extender, diagnosis := interpret.ExtenderCall.In(exampleOf(p, groups[0]).Raw), ""
 	if extender {
 		diagnosis = "a scheduler extender fails: "
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/subject"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
@@ -108,7 +109,7 @@ func proxyFailure(tail lastwords.Tail) (last string, count int) {
 			if count++; last == "" {
 				last = lastMessage(line)
 			}
-		case l.Format == logline.Klog && strings.Contains(line, "Caches are synced"):
+		case l.Format == logline.Klog && interpret.CachesSynced.In(line):
 			return last, count
 		}
 	}
@@ -117,6 +118,6 @@ func proxyFailure(tail lastwords.Tail) (last string, count int) {
 
 func lastMessage(line string) string {
 	l := logline.Parse(line)
-	message, _, _ := strings.Cut(l.Message(), " logger=")
-	return collectors.Quotation(message)
+	message := l.Message()
+	return collectors.Quotation(strings.TrimSuffix(message, interpret.LoggerKey.Find(message)["suffix"]))
 }

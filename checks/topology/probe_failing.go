@@ -3,7 +3,6 @@ package topology
 import (
 	_ "embed"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -14,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/topology"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed probe_failing.md
@@ -54,18 +54,26 @@ const failureThreshold = 3
 // isStartupReadiness reports whether a readiness probe failed only while the
 // container was starting, as it does on every start of an API server.
 func isStartupReadiness(e topology.Probe, i cluster.Instance) bool {
-	return strings.HasPrefix(e.Message, "Readiness") && e.Last.Sub(i.Started) < time.Minute
+	return probeKind(e) == "Readiness" && e.Last.Sub(i.Started) < time.Minute
 }
 
 // isStarting reports whether a startup probe failed as it does while a process starts. Waiting does not resolve a 401 or a 404.
 func isStarting(e topology.Probe, i cluster.Instance) bool {
-	refused := strings.HasSuffix(e.Message, "statuscode: 401") || strings.HasSuffix(e.Message, "statuscode: 404")
-	return strings.HasPrefix(e.Message, "Startup") && (i.Ready || !refused && (i.Started.IsZero() || e.Last.Sub(i.Started) < time.Minute))
+	isRefused := hasStatus(e, "401", "404")
+	isEarly := i.Started.IsZero() || e.Last.Sub(i.Started) < time.Minute
+	return probeKind(e) == "Startup" && (i.Ready || (isEarly && !isRefused))
 }
 
 // isLateAnswer reports whether a probe timed out, or got the status with which a health check reports its own timeout.
 func isLateAnswer(e topology.Probe) bool {
-	return slices.ContainsFunc([]string{"statuscode: 500", "statuscode: 503", "deadline exceeded", "Client.Timeout"}, func(s string) bool { return strings.Contains(e.Message, s) })
+	return hasStatus(e, "500", "503") || interpret.ProbeTimedOut.In(e.Message)
+}
+
+func probeKind(e topology.Probe) string { return interpret.ProbeKind.Find(e.Message)["kind"] }
+
+// hasStatus reports whether a probe got one of some HTTP statuses.
+func hasStatus(e topology.Probe, codes ...string) bool {
+	return slices.Contains(codes, interpret.ProbeStatus.Find(e.Message)["code"])
 }
 
 // probeHistory dates an Event. Failures that lie far apart on average are separate episodes.
@@ -103,7 +111,7 @@ func probeFailing(p *checks.Pass) {
 				t := collectors.Target{Component: collectors.Topology, Name: "pod/" + i.Pod, Node: i.Node}
 				v := p.Warn(t, "a probe failed %s, most recently %s ago", checks.Times(e.Count), checks.Span(age)).Quoting(e.Message).
 					SawAmount(topology.Probes, "failures", checks.CountOf(e.Count), checks.CountOf(8).As("8 in a row"), probeSource).On(condition.Program(r), i.Node)
-				if strings.HasSuffix(e.Message, "statuscode: 401") && i.Flag("anonymous-auth", "") == "false" {
+				if hasStatus(e, "401") && i.Flag("anonymous-auth", "") == "false" {
 					reason.AnonymousOff(v)
 				}
 				if i.Ready && isLateAnswer(e) {

@@ -3,7 +3,6 @@ package webhooks
 import (
 	_ "embed"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -110,7 +109,7 @@ func apiServiceUnavailable(p *checks.Pass) {
 			}
 			timeline.Grace{Age: age, Undated: e.Undated, Wait: settles, Futile: slices.Contains(definite, e.Reason)}.Apply(v)
 		}
-		if strings.HasSuffix(e.Message, ": 401") || strings.Contains(e.Message, "Unauthorized") {
+		if interpret.BackendRejectedProxy.In(e.Message) {
 			v.With(condition.Code, "401")
 		}
 		if callTimedOut(e.Message) {

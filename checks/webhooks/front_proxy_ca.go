@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/inventory"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed front_proxy_ca.md
@@ -56,7 +57,7 @@ func frontProxyCA(p *checks.Pass) {
 	tr, gap := checks.One(p, inventory.Trusted)
 	var refused []string
 	for _, e := range es {
-		if e.Known && !e.Available && (strings.Contains(e.Message, ": 401") || strings.Contains(e.Message, "Unauthorized")) {
+		if e.Known && !e.Available && interpret.BackendRejectedProxy.In(e.Message) {
 			refused = append(refused, e.GroupVersion())
 		}
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/webhooks"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 //go:embed vap_errors.md
@@ -56,9 +57,6 @@ var (
 var restoreParameters = checks.Remedy{
 	Title: "create the object that the binding's paramRef names, or correct the paramRef or the policy's paramKind", Risk: checks.Disruptive,
 }
-
-// configurationError begins the message of a policy or binding whose parameters cannot be found.
-const configurationError = "failed to configure "
 
 const policyKind = "validatingadmissionpolicy"
 
@@ -135,7 +133,7 @@ const rejectsRequests = "matching requests are rejected (failurePolicy=Fail)"
 // so it rejects all that it matches.
 func reportRejections(p *checks.Pass, t collectors.Target, x webhooks.Policy, quoted string) {
 	enforced := policy.Find(p, x.Name)
-	isMisconfigured := strings.HasPrefix(quoted, configurationError)
+	isMisconfigured := interpret.PolicyNotConfigured.In(quoted)
 	v := p.Warn(t, "cannot be evaluated").SaidOf(policyRef(x.Name)).Quoting(quoted).WithEffect("%s", rejectsRequests).
 		Saw(controllers.Refused, "error", quoted, "", "").With(condition.Policy, x.Name).Flag(condition.Failure)
 	if isMisconfigured && enforced.Broad && enforced.Matches(functions.Write{Operation: admissionv1.Create, Resource: "pods"}) {
@@ -166,14 +164,12 @@ func skipPolicy(x webhooks.Policy) checks.Remedy {
 }
 
 // quotedPolicyError returns the error with which a policy rejects a ReplicaSet's
-// pods, or "" for none or an ordinary denial. Source: k8s.io/apiserver,
-// pkg/admission/plugin/cel and policy/validating.
+// pods, or "" for none or an ordinary denial.
 func quotedPolicyError(p *checks.Pass, name string) string {
 	refused, _ := checks.One(p, controllers.Refused) // without it, the metrics decide
 	for _, r := range refused.By {
-		_, reason, _ := strings.Cut(r.Message, "denied request: ")
-		broken := strings.Contains(reason, "' resulted in error: ") || strings.HasPrefix(reason, configurationError) ||
-			strings.HasPrefix(reason, "compilation ")
+		reason := interpret.DenialReason.Find(r.Message)["reason"]
+		broken := interpret.ExpressionFailed.In(reason) || interpret.PolicyNotConfigured.In(reason)
 		if r.By == controllers.ByPolicy && r.Name == name && broken {
 			return reason
 		}

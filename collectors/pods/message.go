@@ -32,6 +32,9 @@ func (r Reason) TaintKey() string {
 	return conditionTaints[r.Text]
 }
 
+// IsPodLimit reports whether the nodes already run as many pods as they allow.
+func (r Reason) IsPodLimit() bool { return r.Text == "Too many pods" }
+
 // Permanent reports whether the reason lasts until somebody changes the pod or the nodes.
 // It is false where the message alone cannot tell, as for a taint that it does not name.
 func (r Reason) Permanent() bool {

@@ -11,10 +11,8 @@ import (
 	"github.com/ktriage/ktriage/collectors/namespaces"
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
-
-// rejectedPod is in the error of Pod Security admission. Source: k8s.io/pod-security-admission, admission/admission.go.
-const rejectedPod = "is forbidden: violates PodSecurity "
 
 // localPath is in the name of the provisioner that starts pods with a hostPath volume, which the level baseline rejects.
 // That is rancher.io/local-path, or cluster.local/local-path-provisioner if Helm has installed it.
@@ -29,7 +27,8 @@ func Follow(p *checks.Pass, v *checks.Verdict, claim, message string) {
 	provisioner := claims[claim].Provisioner
 	deployment := deployments.OfProvisioner(provisioner)
 	v.With(addon.Provisioner, provisioner).With(addon.Deployment, deployment)
-	if !strings.Contains(message, rejectedPod) || !strings.Contains(provisioner, localPath) {
+	rejectedBy, _ := interpret.Classify(message, controllers.ByPodSecurity)
+	if rejectedBy == "" || !strings.Contains(provisioner, localPath) {
 		return
 	}
 	levels, _ := checks.One(p, namespaces.PodSecurity) // without them, nothing proves the rejection

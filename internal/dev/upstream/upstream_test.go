@@ -25,7 +25,7 @@ func TestCatalogue(t *testing.T) {
 		t.Fatal(err)
 	}
 	count := map[basis]int{}
-	for _, c := range interpret.Checks() {
+	for _, c := range append(slices.Clone(interpret.Checks()), &interpret.Check{ID: "details", Entries: interpret.Details()}) {
 		t.Run(c.ID, func(t *testing.T) {
 			for _, e := range c.Entries {
 				for _, w := range e.Wordings {

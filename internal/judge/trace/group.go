@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/kube"
 	"github.com/ktriage/ktriage/internal/model/fit"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // Table advises every group.
@@ -194,16 +194,11 @@ func (t *Tracer) node(names []string, f fit.Failure) []origin.Origin {
 	return nil
 }
 
-// aboveLimit is an error that the template's own validation would have caught, had the template set the limit.
-var aboveLimit = lazyregexp.New(`must be less than or equal to (\S+) limit`)
-
-var failedMutation = lazyregexp.New(`\bpolicy '([^']+)' with binding '([^']+)' denied request`)
-
 // rejection traces what keeps pods from being created.
 func (t *Tracer) rejection(g pending.Group) (found []origin.Origin) {
 	namespace, _, _ := strings.Cut(g.Example, "/")
-	if m := failedMutation().FindStringSubmatch(g.Said); m != nil {
-		return slices.Concat(t.field(mutatingPolicy, "", m[1], "spec", ""), t.field(mutatingBinding, "", m[2], "spec", ""))
+	if names := interpret.PolicyDenial.Find(g.Said); names != nil {
+		return slices.Concat(t.field(mutatingPolicy, "", names["policy"], "spec", ""), t.field(mutatingBinding, "", names["binding"], "spec", ""))
 	}
 	switch g.By {
 	case controllers.ByQuota:
@@ -226,8 +221,9 @@ func (t *Tracer) rejection(g pending.Group) (found []origin.Origin) {
 			found = append(found, x)
 		}
 	case controllers.ByInvalid:
-		if m := aboveLimit().FindStringSubmatch(g.Said); m != nil {
-			return t.defaultLimit(namespace, corev1.ResourceName(m[1]))
+		// The template's own validation would have caught this, had the template set the limit.
+		if names := interpret.RequestAboveLimit.Find(g.Said); names != nil {
+			return t.defaultLimit(namespace, corev1.ResourceName(names["resource"]))
 		}
 	}
 	return newestFirst(found)

@@ -17,7 +17,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/analysis/podedit"
 	"github.com/ktriage/ktriage/internal/model/fit"
-	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
+	"github.com/ktriage/ktriage/internal/parse/interpret"
 )
 
 // An admitted pod is compared with what its author wrote.
@@ -68,8 +68,6 @@ func (p *admitted) explain(g pending.Group) (found []origin.Origin) {
 	return found
 }
 
-var insufficient = lazyregexp.New(`Insufficient ([\w./-]*\w)`)
-
 // failures returns what blocks the pod according to the model, or else to the scheduler's message.
 func (p *admitted) failures(g pending.Group) (out []fit.Failure) {
 	if g.Verdict != nil {
@@ -79,10 +77,10 @@ func (p *admitted) failures(g pending.Group) (out []fit.Failure) {
 		}
 		return out
 	}
-	for _, m := range insufficient().FindAllStringSubmatch(g.Said, -1) {
-		out = append(out, fit.Failure{Resource: &fit.Shortage{Name: m[1]}})
+	for _, names := range interpret.InsufficientResource.FindAll(g.Said) {
+		out = append(out, fit.Failure{Resource: &fit.Shortage{Name: names["resource"]}})
 	}
-	if strings.Contains(g.Said, "Pod's node affinity") {
+	if interpret.NodeAffinityUnmet.In(g.Said) {
 		out = append(out, fit.Failure{Term: &fit.Term{Of: nodeAffinity}})
 		for _, key := range slices.Sorted(maps.Keys(p.Spec.NodeSelector)) {
 			out = append(out, fit.Failure{Term: &fit.Term{Of: nodeSelector, Expression: key + "=" + p.Spec.NodeSelector[key]}})
