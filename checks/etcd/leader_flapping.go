@@ -49,13 +49,15 @@ const (
 	flappingChanges = 1
 	flappingSource  = "etcd-mixin etcdHighNumberOfLeaderChanges: 4 in 15 min"
 
-	// unrestAnHour is from which rate over a process's life, the first
-	// election left out, its past is worth mention (heuristic); unrestChanges is
-	// etcd-mixin's number, and unrestUptime keeps the elections of a cluster's
-	// first hour from counting.
-	unrestAnHour  = 1.0
-	unrestChanges = 4
-	unrestUptime  = time.Hour
+	// Past elections are worth a mention only if all three limits below are reached.
+	// A member's first election does not count.
+
+	// pastChangesPerHour is the mean rate since the member started (heuristic).
+	pastChangesPerHour = 1.0
+	// pastChanges is the number of changes at which etcd-mixin alerts.
+	pastChanges = 4
+	// pastUptime keeps the elections of a cluster's first hour from counting.
+	pastUptime = time.Hour
 )
 
 var flappingChangesAt = checks.NewThreshold("warn", checks.InNumber, flappingChanges, "leader changes in the window", flappingSource)
@@ -96,12 +98,14 @@ func leaderFlapping(p *checks.Pass) {
 	if ever.Uptime > 0 {
 		past += " " + checks.Span(time.Duration(ever.Uptime*1e9)) + " ago"
 	}
+	changes, hours := ever.Total-1, ever.Uptime/time.Hour.Seconds()
+	changedOftenBefore := hours >= pastUptime.Hours() && changes >= pastChanges && changes/hours > pastChangesPerHour
 	var v *checks.Verdict
 	switch {
 	case now.Delta >= p.At(flappingChangesAt):
 		v = p.Warn(etcd.Cluster, "the leader changed %s in %s", checks.Times(now.Delta), window).
 			WithEffect("each election pauses writes")
-	case ever.Uptime >= unrestUptime.Seconds() && ever.Total-1 >= unrestChanges && (ever.Total-1)/(ever.Uptime/3600) > unrestAnHour:
+	case changedOftenBefore:
 		v = p.Info(etcd.Cluster, "the leader did not change in %s, but often before: %s", window, past)
 	default:
 		v = p.OK(etcd.Cluster, "the leader did not change in %s; %s", window, past)

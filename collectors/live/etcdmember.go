@@ -168,7 +168,7 @@ func (s *Source) afterHandshake(ctx context.Context, addr string, conf *tls.Conf
 	if err := c.HandshakeContext(ctx); err != nil {
 		return err
 	}
-	if err := c.SetReadDeadline(time.Now().Add(hearsay)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(tlsAlertTimeout)); err != nil {
 		return was
 	}
 	var op *net.OpError
@@ -178,8 +178,9 @@ func (s *Source) afterHandshake(ctx context.Context, addr string, conf *tls.Conf
 	return was
 }
 
-// hearsay is how long an alert may take that was sent as the handshake ended.
-const hearsay = time.Second
+// tlsAlertTimeout is how long to wait for an alert after the handshake. In TLS 1.3, a server rejects a client
+// certificate only after the client has finished its part.
+const tlsAlertTimeout = time.Second
 
 var errNotGRPC = errors.New("the endpoint does not speak gRPC")
 

@@ -20,6 +20,7 @@ const (
 	maxEpisodes = 100
 )
 
+// A hitKey is what the lines that count as one hit have in common.
 type hitKey struct {
 	entry, operation, err *interpret.Entry
 	follows               *interpret.Check
@@ -62,7 +63,19 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 	for i := 0; i < len(matches); i++ {
 		m := matches[i]
 		p := r.processOf(by, l, m)
-		key := hitKey{m.Entry, m.Operation, m.Error, nil, by, m.Fatal, false, subject(m, l), l.Repair, p.host, pod.Pod, l.Holds, took > 0 && took < m.Entry.Slow}
+		key := hitKey{
+			entry:     m.Entry,
+			operation: m.Operation,
+			err:       m.Error,
+			emitter:   by,
+			fatal:     m.Fatal,
+			subject:   subject(m, l),
+			repair:    l.Repair,
+			host:      p.host,
+			pod:       pod.Pod,
+			holds:     l.Holds,
+			mild:      took > 0 && took < m.Entry.Slow,
+		}
 		if i > 0 && (m.Entry.Slow == 0 || matches[0].Entry.Slow == 0) { // one delay in another counts as both
 			key.follows = matches[0].Entry.Check
 		}
