@@ -14,7 +14,6 @@ import (
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
-	"github.com/ktriage/ktriage/internal/analysis/sibling"
 	"github.com/ktriage/ktriage/internal/model/baseline"
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/subject"
@@ -214,11 +213,11 @@ func commonplace(x drift.Drift, word string) bool {
 }
 
 // ListDifferences describes the first few.
-func ListDifferences(ds []sibling.Difference) string {
+func ListDifferences(ds drift.List) string {
 	const most = 3
 	var parts []string
 	for _, d := range ds[:min(len(ds), most)] {
-		parts = append(parts, d.String())
+		parts = append(parts, fmt.Sprintf("%s is %s (%s: %s)", d.Setting, d.Present, checks.List(d.GoodFrom, 3), d.Good))
 	}
 	if len(ds) > most {
 		parts = append(parts, fmt.Sprintf("%d more", len(ds)-most))

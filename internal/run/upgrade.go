@@ -18,7 +18,9 @@ func (s Spec) upgradeReport(r Result, doc report.Run, diagnosis *report.Report) 
 		Views: r.Viewpoints(), Findings: r.Findings, Diagnosis: r.Diagnosis,
 		Stored: upgrade.Stored{Config: stored.Config, Kubelet: stored.Kubelet, Elsewhere: stored.Elsewhere},
 		Overwritten: func(program condition.Program, node string) (drift.List, bool) {
-			return fleet.OverwrittenDrifts(program, node, stored)
+			byKubeadm := stored
+			byKubeadm.Elsewhere = false // the caller knows that kubeadm writes the manifests
+			return fleet.Overwritten(program, node, byKubeadm)
 		},
 	}, s.UpgradeTo)
 	var findings []checks.Finding

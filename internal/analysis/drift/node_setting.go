@@ -22,7 +22,10 @@ type NodeSetting struct {
 	// Healthy is the time of the last healthy run, if that had another value.
 	Healthy time.Time
 	// ChangedTogether is set if a previous state of this very file, from the record or a backup, had another value.
+	// Reverting all such drifts of a file restores that state. A replica or kubeadm may be the Source, if it agrees.
 	ChangedTogether bool
+	// WasUsual is set if the last healthy run or a backup already had the present value.
+	WasUsual bool
 	// Unproven is set if nothing says that the edit of its file was of this setting.
 	Unproven bool
 

@@ -61,7 +61,7 @@ func (b backup) isNewerThanRecord(i *Instance, s Stored) bool {
 // compareWithBackup adds the differences from the newest backup, for the aspects that the record does not cover. Their values
 // take the place of kubeadm's and of an older record's, but not of those of the replicas. A setting that the backup has too is
 // older than the last edit.
-func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Difference {
+func (f Fleet) compareWithBackup(i *Instance, s Stored, ds drift.List) drift.List {
 	backups := slices.DeleteFunc(slices.Clone(i.backups), i.wasRejected)
 	if len(backups) > 0 && backups[0].Edit != "" && f.wasRepaired(i, s, backups[0], backups[1:]) {
 		backups = backups[1:]
@@ -76,13 +76,13 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 		if d.File != b.Of || (isRecorded && !isNewer) || !i.predatesEdit(d, backups) {
 			continue
 		}
-		ds[n].usual = d.usual || !isRecorded // no healthy run has had it, so it remains a suspect
-		if b.Modified.Before(d.Changed) {
-			ds[n].Changed = b.Modified
+		ds[n].WasUsual = d.WasUsual || !isRecorded // no healthy run has had it, so it remains a suspect
+		if b.Modified.Before(d.At) {
+			ds[n].At = b.Modified
 		}
 	}
 	for _, d := range i.differsFromBackup(b) {
-		n := slices.IndexFunc(ds, func(x Difference) bool { return x.Aspect == d.Aspect && x.Name == d.Name })
+		n := slices.IndexFunc(ds, func(x drift.Drift) bool { return x.Aspect == d.Aspect && x.Setting == d.Setting })
 		switch {
 		case f.isRecorded(i, s, d.Aspect):
 			if isNewer {
@@ -93,7 +93,7 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 			ds = append(ds, d)
 		case ds[n].Source != baseline.Replica, ds[n].Theirs:
 			ds[n] = d
-		case isSameValue(d.Aspect, d.Name, ds[n].Good, d.Good):
+		case isSameValue(d.Aspect, d.Setting, ds[n].Good.Text, d.Good.Text):
 			ds[n].ChangedTogether = true
 		}
 	}
@@ -102,16 +102,16 @@ func (f Fleet) compareWithBackup(i *Instance, s Stored, ds []Difference) []Diffe
 
 // preferToRecord adds a difference from a backup that is newer than the record. listed is the index of the setting in ds, or -1.
 // The backup may be from a failed attempt to repair the file, so it neither removes a setting nor outweighs the replicas.
-func (i *Instance) preferToRecord(ds []Difference, listed int, d Difference) []Difference {
+func (i *Instance) preferToRecord(ds drift.List, listed int, d drift.Drift) drift.List {
 	if listed < 0 {
-		group, present := setup.GroupOf(d.Name), i.values(d.Aspect)
-		if group.Rejects(present) && !group.Rejects(present.With(d.Name, d.Good)) {
+		group, present := setup.GroupOf(d.Setting), i.values(d.Aspect)
+		if group.Rejects(present) && !group.Rejects(present.With(d.Setting, d.Good.Text)) {
 			return append(ds, d)
 		}
 		return ds
 	}
 	recorded := ds[listed]
-	hasOtherValue := d.Good != "" && !isSameValue(d.Aspect, d.Name, recorded.Good, d.Good)
+	hasOtherValue := !d.Good.IsAbsent() && !isSameValue(d.Aspect, d.Setting, recorded.Good.Text, d.Good.Text)
 	if hasOtherValue && recorded.Source != baseline.Replica && !recorded.Healthy.IsZero() {
 		d.Healthy = recorded.Healthy
 		ds[listed] = d
@@ -130,7 +130,7 @@ func (i *Instance) wasRejected(b backup) bool {
 }
 
 // differsFromBackup lists the settings that the edits since a backup have changed, and that may be taken back.
-func (i *Instance) differsFromBackup(b backup) (out []Difference) {
+func (i *Instance) differsFromBackup(b backup) (out drift.List) {
 	for _, a := range slices.Sorted(maps.Keys(b.settings)) {
 		if i.settings[a] == nil {
 			continue
@@ -146,17 +146,17 @@ func (i *Instance) differsFromBackup(b backup) (out []Difference) {
 			if healthy.IsRedacted(old) {
 				old = drift.IsSet
 			}
-			out = append(out, Difference{
-				Aspect: a, Name: name, Value: value, Good: old, File: b.Of, Changed: i.modified[b.Of],
-				Source: baseline.Backup, GoodFrom: []string{b.name()}, ChangedTogether: true,
-			})
+			d := i.newDrift(a, name, b.Of, value, old)
+			d.At, d.ChangedTogether = i.modified[b.Of], true
+			d.Source, d.GoodFrom = baseline.Backup, []string{b.name()}
+			out = append(out, d)
 		}
 	}
 	return out
 }
 
 // predatesEdit reports whether the newest backup has the present value of a setting, and so has each one of the same sitting.
-func (i *Instance) predatesEdit(d Difference, backups []backup) bool {
+func (i *Instance) predatesEdit(d drift.Drift, backups []backup) bool {
 	for n, b := range backups {
 		isRelevant := n == 0 || i.modified[b.Of].Sub(b.Saved) < oneSitting
 		if isRelevant && !b.has(d) {
@@ -167,19 +167,19 @@ func (i *Instance) predatesEdit(d Difference, backups []backup) bool {
 }
 
 // has reports whether a backup has the present value of a setting.
-func (b backup) has(d Difference) bool {
+func (b backup) has(d drift.Drift) bool {
 	settings, known := b.settings[d.Aspect]
-	return known && !healthy.IsRedacted(d.Value) && isSameValue(d.Aspect, d.Name, settings[d.Name].value, d.Value)
+	return known && !healthy.IsRedacted(d.Present.Text) && isSameValue(d.Aspect, d.Setting, settings[d.Setting].value, d.Present.Text)
 }
 
 // wasRepaired reports whether an edit of ktriage fix gave a setting the value of an older backup, of the replicas or of kubeadm.
 // The content that it replaced is then no good state.
 func (f Fleet) wasRepaired(i *Instance, s Stored, replaced backup, older []backup) bool {
 	unlikeKubeadm, compared := f.Overwritten(i.Program, i.Node, s)
-	return slices.ContainsFunc(i.differsFromBackup(replaced), func(d Difference) bool {
-		isKubeadms := compared && !slices.ContainsFunc(unlikeKubeadm, func(x Difference) bool { return x.Name == d.Name })
+	return slices.ContainsFunc(i.differsFromBackup(replaced), func(d drift.Drift) bool {
+		isKubeadms := compared && !slices.ContainsFunc(unlikeKubeadm, func(x drift.Drift) bool { return x.Setting == d.Setting })
 		if d.Aspect == drift.Container { // kubeadm sets no limits
-			isKubeadms = d.Value == ""
+			isKubeadms = d.Present.IsAbsent()
 		}
 		return isKubeadms || f.isOnUneditedReplica(i, d) || slices.ContainsFunc(older, func(b backup) bool { return b.has(d) })
 	})

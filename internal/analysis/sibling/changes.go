@@ -48,48 +48,47 @@ func (f Fleet) changes(i *Instance, s Stored) (out drift.List) {
 	ds = f.compareWithBackup(i, s, f.recall(i, s, append(ds, i.overrides(ds)...)))
 	f.addSandboxImage(i, ds)
 	addRuncType(ds)
-	ds = slices.DeleteFunc(ds, func(d Difference) bool { return f.wouldSplitDrivers(i, d) })
+	ds = slices.DeleteFunc(ds, func(d drift.Drift) bool { return f.wouldSplitDrivers(i, d) })
 	// kubeadm's patches and timeouts set a pod's fields, and the cluster does not store them. Such a field is taken for the edit
 	// only if nothing else differs.
-	patched := func(d Difference) bool { return d.Aspect == drift.PodFields && d.Assumed }
-	otherwise := slices.ContainsFunc(ds, func(d Difference) bool { return d.File == i.fileOf(drift.PodFields) && !patched(d) && !d.usual })
+	patched := func(d drift.Drift) bool { return d.Aspect == drift.PodFields && d.Assumed }
+	otherwise := slices.ContainsFunc(ds, func(d drift.Drift) bool { return d.File == i.fileOf(drift.PodFields) && !patched(d) && !d.WasUsual })
 	added, minor := 0, f.minor(i)
 	for _, d := range ds {
-		if d.Aspect == drift.Files && slices.ContainsFunc(out, func(x drift.Drift) bool { return x.File == d.File && x.Present.Text == d.Value }) {
+		if d.Aspect == drift.Files && slices.ContainsFunc(out, func(x drift.Drift) bool { return x.File == d.File && x.Present.Text == d.Present.Text }) {
 			continue // several flags name one file
 		}
 		if i.awaitsRestart(d) {
 			continue
 		}
-		x := i.driftOf(d)
-		x.Beside = i.values(d.Aspect)
-		x.Fit = fitOf(d, ds, x.Beside)
-		x.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.Traces.Since(d.Healthy) != nil })
-		_, needed := setup.Serves(i.Program, d.Name)
-		x.Needed = needed && i.settings[drift.Flags]["--"+setup.ReplacementOf(i.Program, d.Name).By].value == ""
+		d.Beside = i.values(d.Aspect)
+		d.Fit = fitOf(d, ds, d.Beside)
+		d.FollowsOtherEdit = slices.ContainsFunc(i.versions, func(v host.Version) bool { return v.Path == d.File && v.Traces.Since(d.Healthy) != nil })
+		_, needed := setup.Serves(i.Program, d.Setting)
+		d.Needed = needed && i.settings[drift.Flags]["--"+setup.ReplacementOf(i.Program, d.Setting).By].value == ""
 		switch {
-		case d.usual && !(d.Value == "" && x.Needed), patched(d) && otherwise, d.Unproven && d.Healthy.IsZero():
-			x.Edit = setup.Custom
+		case d.WasUsual && !(d.Present.IsAbsent() && d.Needed), patched(d) && otherwise, d.Unproven && d.Healthy.IsZero():
+			d.Edit = setup.Custom
 		case d.Aspect == drift.Files:
-			x.Flag = i.readBy[d.File]
-		case d.Value == "":
-			x.Edit = setup.Removed
-		case d.Good == "":
-			x.Edit = setup.Added
+			d.Flag = i.readBy[d.File]
+		case d.Present.IsAbsent():
+			d.Edit = setup.Removed
+		case d.Good.IsAbsent():
+			d.Edit = setup.Added
 		}
-		if d.Name == "--emulated-version" && d.Value != "" && !setup.HasWord(d.Value, fmt.Sprint("1.", minor)) {
-			x.Behind = minor
+		if d.Setting == "--emulated-version" && !d.Present.IsAbsent() && !setup.HasWord(d.Present.Text, fmt.Sprint("1.", minor)) {
+			d.Behind = minor
 		}
-		if d.Aspect == drift.KubeletConfig && i.onlySource(d.Name) {
-			x.Broken = s.DNS.Unresolved(d.Name, d.Value, i.own)
+		if d.Aspect == drift.KubeletConfig && i.onlySource(d.Setting) {
+			d.Broken = s.DNS.Unresolved(d.Setting, d.Present.Text, i.own)
 		}
-		x.IsPending = d.Aspect == drift.KubeletConfig && i.unloaded(d.Changed)
-		lost := x.Needed && d.Value == "" && i.onlySource(d.Name) && f.Find(condition.APIServer, i.Node) != nil // a worker needs no static pods
-		if x.IsPending && x.Broken == "" && !lost {
+		d.IsPending = d.Aspect == drift.KubeletConfig && i.unloaded(d.At)
+		lost := d.Needed && d.Present.IsAbsent() && i.onlySource(d.Setting) && f.Find(condition.APIServer, i.Node) != nil // a worker needs no static pods
+		if d.IsPending && d.Broken == "" && !lost {
 			continue
 		}
-		out = append(out, x)
-		if x.Edit == setup.Added && !x.IsRoutine() {
+		out = append(out, d)
+		if d.Edit == setup.Added && !d.IsRoutine() {
 			added++
 		}
 	}
@@ -106,8 +105,7 @@ func (f Fleet) changes(i *Instance, s Stored) (out drift.List) {
 		explained := slices.ContainsFunc(out, func(x drift.Drift) bool { return x.File == file && x.Edit != setup.Custom })
 		isRewritten := file == i.fileOf(drift.NetworkConfig) // a network plugin's pod writes it at each start
 		if file != "" && !explained && !isRewritten && !(compared && i.compares(file)) {
-			d := Difference{Aspect: drift.Files, Name: file, File: file, Changed: i.changes[file]}
-			x := i.driftOf(d)
+			x := i.newDrift(drift.Files, file, file, "", "")
 			x.Edit = setup.Touched
 			x.Flag = i.readBy[file]
 			out = append(out, x)
@@ -128,23 +126,6 @@ func (f Fleet) changes(i *Instance, s Stored) (out drift.List) {
 		}
 	}
 	return out
-}
-
-// driftOf returns the drift of one of the instance's differences.
-func (i *Instance) driftOf(d Difference) drift.Drift {
-	return drift.Drift{
-		Kind:    drift.Setting,
-		Address: drift.Address{Programs: []condition.Program{i.Program}, Nodes: []string{i.Node}, File: d.File, Setting: d.Name},
-		Good:    drift.ValueOf(d.Good),
-		Present: drift.ValueOf(d.Value),
-		Source:  d.Source,
-		Changed: true,
-		At:      d.Changed,
-		NodeSetting: drift.NodeSetting{
-			Aspect: d.Aspect, GoodFrom: d.GoodFrom, Theirs: d.Theirs, Assumed: d.Assumed, Healthy: d.Healthy,
-			ChangedTogether: d.ChangedTogether, Unproven: d.Unproven, Unit: i.unit,
-		},
-	}
 }
 
 // attachMounts gives each flag the mounts that it uses and that the previous state of the file lacks.
@@ -181,7 +162,7 @@ func (i *Instance) onlySource(setting string) bool {
 }
 
 // differences compares an instance with the siblings that were not edited with it, or else with all, and then with kubeadm's output.
-func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared bool) {
+func (f Fleet) differences(i *Instance, s Stored) (ds drift.List, compared bool) {
 	_, last := i.LastChange()
 	if last.IsZero() {
 		return nil, false
@@ -194,22 +175,22 @@ func (f Fleet) differences(i *Instance, s Stored) (ds []Difference, compared boo
 		ds, compared = f.Differences(i, func(string) bool { return true })
 	}
 	for _, d := range f.fromKubeadm(i, s) {
-		listed := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name })
+		listed := slices.IndexFunc(ds, func(x drift.Drift) bool { return x.Setting == d.Setting })
 		switch {
 		case listed < 0 && !f.isOnUneditedReplica(i, d):
 			ds = append(ds, d)
-		case listed >= 0 && ds[listed].Theirs && Common("", d.Good, i.own...) == Common("", ds[listed].Good, f.Find(i.Program, ds[listed].GoodFrom[0]).own...):
+		case listed >= 0 && ds[listed].Theirs && Common("", d.Good.Text, i.own...) == Common("", ds[listed].Good.Text, f.Find(i.Program, ds[listed].GoodFrom[0]).own...):
 			ds[listed] = d // which has this node's address
 		}
 	}
-	return slices.DeleteFunc(ds, func(d Difference) bool { return d.Changed.IsZero() }), compared
+	return slices.DeleteFunc(ds, func(d drift.Drift) bool { return d.At.IsZero() }), compared
 }
 
 // isOnUneditedReplica reports whether another instance has had the present value of a setting since its node was set up.
-func (f Fleet) isOnUneditedReplica(i *Instance, d Difference) bool {
-	flag := strings.TrimPrefix(d.Name, "--")
+func (f Fleet) isOnUneditedReplica(i *Instance, d drift.Drift) bool {
+	flag := strings.TrimPrefix(d.Setting, "--")
 	return slices.ContainsFunc(f, func(o *Instance) bool {
 		return o != i && o.Program == i.Program && o.settings[d.Aspect] != nil && o.changes[o.fileOf(d.Aspect)].IsZero() &&
-			Common(flag, o.settings[d.Aspect][d.Name].value, o.own...) == Common(flag, d.Value, i.own...)
+			Common(flag, o.settings[d.Aspect][d.Setting].value, o.own...) == Common(flag, d.Present.Text, i.own...)
 	})
 }

@@ -2,7 +2,6 @@ package sibling
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,9 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
-	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/model/baseline"
@@ -49,40 +46,21 @@ func Common(flag, value string, own ...string) string {
 	return value
 }
 
-// A Difference is a setting of an instance that does not have its good value. A value is empty if it is not set.
-type Difference struct {
-	Aspect drift.Aspect
-	Name   string
-	// Value is the present value, and Good the one that is known to work.
-	Value, Good string
-	// Source is the kind of place that Good comes from.
-	Source baseline.Source
-	// GoodFrom names that place for the operator: the nodes of the replicas, or one other source.
-	GoodFrom []string
-	File     string    // that has it; empty if it is known from the API only
-	Changed  time.Time // when that file was edited; zero if not since the node was set up
-	// Theirs is set if Good has a sibling's own name or address in it, or a stand-in, and so is no value for this instance.
-	Theirs bool
-	// Assumed is set if Good is kubeadm's default, and the cluster's configuration could not be read or does not cover it.
-	Assumed bool
-	// Healthy is the time of the last healthy run, if that had another value.
-	Healthy time.Time
-	// ChangedTogether is set if a previous state of this very file, from the record or a backup, had another value.
-	// Reverting all such differences of a file restores that state. A replica or kubeadm may be the Source, if it agrees.
-	ChangedTogether bool
-
-	usual bool // that run or a backup had this value
-	// Unproven is set if nothing says that the edit of its file was of this setting.
-	Unproven bool
-}
-
-func (d Difference) String() string {
-	show := func(v string) string { return collectors.OneLine(cmp.Or(v, "not set"), 80) }
-	return fmt.Sprintf("%s is %s (%s: %s)", d.Name, show(d.Value), checks.List(d.GoodFrom, 3), show(d.Good))
+// newDrift returns the drift of one of the instance's settings, dated by the edit of its file. A value is empty if it is not set.
+func (i *Instance) newDrift(a drift.Aspect, name, file, present, good string) drift.Drift {
+	return drift.Drift{
+		Kind:        drift.Setting,
+		Address:     drift.Address{Programs: []condition.Program{i.Program}, Nodes: []string{i.Node}, File: file, Setting: name},
+		Good:        drift.ValueOf(good),
+		Present:     drift.ValueOf(present),
+		Changed:     true,
+		At:          i.changes[file],
+		NodeSetting: drift.NodeSetting{Aspect: a, Unit: i.unit},
+	}
 }
 
 // Differences compares an instance with the others of its program that healthy accepts. It also reports whether there were any.
-func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []Difference, compared bool) {
+func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out drift.List, compared bool) {
 	for _, a := range slices.Sorted(maps.Keys(i.settings)) {
 		others := slices.DeleteFunc(slices.Clone(f), func(o *Instance) bool {
 			return o == i || o.Program != i.Program || o.settings[a] == nil || !healthy(o.Node)
@@ -99,8 +77,8 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 			if !i.standsOut(a, name, others) || (a == drift.Files || a == drift.HostPaths) && (mine.value == "" || theirs.value == "") {
 				continue // a missing flag or mount is reported as that
 			}
-			d := Difference{Aspect: a, Name: name, Value: mine.value, Good: theirs.value, Source: baseline.Replica, File: cmp.Or(mine.file, file)}
-			d.Changed, d.Theirs = i.changes[d.File], !isTransferable(theirs.value, others[0])
+			d := i.newDrift(a, name, cmp.Or(mine.file, file), mine.value, theirs.value)
+			d.Source, d.Theirs = baseline.Replica, !isTransferable(theirs.value, others[0])
 			for _, o := range others {
 				d.GoodFrom = append(d.GoodFrom, o.Node)
 			}
@@ -108,7 +86,7 @@ func (f Fleet) Differences(i *Instance, healthy func(node string) bool) (out []D
 			out = append(out, d)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Difference) int { return b.Changed.Compare(a.Changed) })
+	slices.SortStableFunc(out, func(a, b drift.Drift) int { return b.At.Compare(a.At) })
 	return out, compared
 }
 

@@ -8,10 +8,12 @@ import (
 )
 
 // fitOf judges one of an instance's differences.
-func fitOf(d Difference, all []Difference, present setup.Values) drift.Fit {
-	group := setup.GroupOf(d.Name)
-	endsConflict := func(x Difference) bool { return group.Has(x.Name) && !group.Rejects(present.With(x.Name, x.Good)) }
-	isLikelier := func(x Difference) bool { return endsConflict(x) && (!endsConflict(d) || x.Changed.After(d.Changed)) }
+func fitOf(d drift.Drift, all drift.List, present setup.Values) drift.Fit {
+	group := setup.GroupOf(d.Setting)
+	endsConflict := func(x drift.Drift) bool {
+		return group.Has(x.Setting) && !group.Rejects(present.With(x.Setting, x.Good.Text))
+	}
+	isLikelier := func(x drift.Drift) bool { return endsConflict(x) && (!endsConflict(d) || x.At.After(d.At)) }
 	switch {
 	case !group.Rejects(present):
 		return drift.Fits

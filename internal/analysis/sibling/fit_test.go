@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyTheChangeThatEndsAConflictIsAtFault(t *testing.T) {
-	all := []Difference{{Name: "--leader-elect-lease-duration"}, {Name: "--leader-elect-renew-deadline"}, {Name: "--leader-elect-retry-period"}}
+	all := drift.List{{Setting: "--leader-elect-lease-duration"}, {Setting: "--leader-elect-renew-deadline"}, {Setting: "--leader-elect-retry-period"}}
 	for name, tt := range map[string]struct {
 		lease, renew, retry string
 		want                [3]drift.Fit
@@ -18,7 +18,7 @@ func TestOnlyTheChangeThatEndsAConflictIsAtFault(t *testing.T) {
 		"a long deadline":      {"30s", "40s", "4s", [3]drift.Fit{drift.Bystander, drift.Conflicts, drift.Bystander}},
 		"no single one at all": {"30s", "40s", "35s", [3]drift.Fit{drift.Conflicts, drift.Conflicts, drift.Conflicts}},
 	} {
-		present := setup.Values{all[0].Name: tt.lease, all[1].Name: tt.renew, all[2].Name: tt.retry}
+		present := setup.Values{all[0].Setting: tt.lease, all[1].Setting: tt.renew, all[2].Setting: tt.retry}
 		var got [3]drift.Fit
 		for i, d := range all {
 			got[i] = fitOf(d, all, present)

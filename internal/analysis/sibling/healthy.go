@@ -68,7 +68,7 @@ func (i *Instance) unloaded(changed time.Time) bool {
 
 // recall adds to an instance's differences those from the last healthy run, whose values have worked on this very node. It marks
 // the others as usual if that run had them too.
-func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
+func (f Fleet) recall(i *Instance, s Stored, ds drift.List) drift.List {
 	r := s.Healthy
 	if r == nil {
 		return ds
@@ -76,10 +76,10 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 	changes := r.Compare(healthy.Setup{Parts: i.parts()})
 	for n, d := range ds {
 		was := r.Setup.Find(string(i.Program), i.Node, aspectNames[d.Aspect])
-		same := was != nil && healthy.IsSame(was.Conceal(d.Name, was.Values[d.Name]), was.Conceal(d.Name, healthy.Value(d.Name, d.Value)))
-		ds[n].usual = same && d.Aspect != drift.Files && r.Vouches(was, d.Name) // a file may not have been loaded then
-		if same && d.Aspect != drift.Files && !was.Changed.IsZero() && was.Changed.Before(d.Changed) {
-			ds[n].Changed = was.Changed // the file's later edit was of another setting
+		same := was != nil && healthy.IsSame(was.Conceal(d.Setting, was.Values[d.Setting]), was.Conceal(d.Setting, healthy.Value(d.Setting, d.Present.Text)))
+		ds[n].WasUsual = same && d.Aspect != drift.Files && r.Vouches(was, d.Setting) // a file may not have been loaded then
+		if same && d.Aspect != drift.Files && !was.Changed.IsZero() && was.Changed.Before(d.At) {
+			ds[n].At = was.Changed // the file's later edit was of another setting
 		}
 	}
 	upgraded := f.upgradedSinceRecord(i, s)
@@ -91,22 +91,21 @@ func (f Fleet) recall(i *Instance, s Stored, ds []Difference) []Difference {
 		case upgraded && c.Setting != healthy.Image: // the old values are another version's
 			continue
 		}
-		d := Difference{
-			Aspect: a, Name: c.Setting, Value: i.settings[a][c.Setting].value, Good: c.Old, File: i.fileOf(a), Changed: c.At, Healthy: c.After,
-			Source: baseline.Record, GoodFrom: []string{drift.LastHealthy}, ChangedTogether: true,
-		}
+		d := i.newDrift(a, c.Setting, i.fileOf(a), i.settings[a][c.Setting].value, c.Old)
+		d.At, d.Healthy, d.ChangedTogether = c.At, c.After, true
+		d.Source, d.GoodFrom = baseline.Record, []string{drift.LastHealthy}
 		if s, set := i.settings[a][c.Setting]; set {
 			d.File = s.file
 		}
-		if healthy.IsDigest(d.Good) || healthy.IsRedacted(d.Good) {
-			d.Good = drift.IsSet
+		if healthy.IsDigest(c.Old) || healthy.IsRedacted(c.Old) {
+			d.Good = drift.ValueOf(drift.IsSet)
 		}
-		switch n := slices.IndexFunc(ds, func(x Difference) bool { return x.Name == d.Name }); {
+		switch n := slices.IndexFunc(ds, func(x drift.Drift) bool { return x.Setting == d.Setting }); {
 		case n < 0:
 			ds = append(ds, d)
 		case ds[n].Good == d.Good:
 			ds[n].Healthy, ds[n].Assumed, ds[n].ChangedTogether = d.Healthy, false, true
-		case d.Good == drift.IsSet:
+		case d.Good.State == drift.Unread:
 			ds[n].Healthy, ds[n].ChangedTogether = d.Healthy, true
 		default:
 			ds[n] = d

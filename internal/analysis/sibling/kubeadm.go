@@ -32,13 +32,16 @@ type Stored struct {
 const mostAltered = 4
 
 // Overwritten compares an instance with what kubeadm would write for it, and reports whether it could.
-func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Difference, compared bool) {
+func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out drift.List, compared bool) {
 	i := f.Find(p, name)
 	if i == nil {
 		return nil, false
 	}
 	minor := f.minor(i)
-	if minor == 0 && (p != condition.Kubelet || s.Kubelet == nil) || s.Elsewhere || !s.Config.Known && !i.byKubeadm {
+	isManagedByKubeadm := !s.Elsewhere && (s.Config.Known || i.byKubeadm)
+	// What kubeadm writes depends on the release, except for a kubelet whose configuration the cluster has stored.
+	isOutputKnown := minor != 0 || (p == condition.Kubelet && s.Kubelet != nil)
+	if !isManagedByKubeadm || !isOutputKnown {
 		return nil, false
 	}
 	node := kubeadm.Node{Name: i.Node, Address: f.address(i)}
@@ -57,33 +60,28 @@ func (f Fleet) Overwritten(p condition.Program, name string, s Stored) (out []Di
 				mounted[path] = "mounted"
 			}
 		}
-		out = slices.Concat(i.differsFrom(drift.Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)), i.differsFrom(drift.Probes, "", pod.Probes, nil),
-			i.differsFrom(drift.MountPaths, "", mounted, nil), i.differsFrom(drift.HostPaths, "the hostPath of ", pod.Mounts, nil),
-			i.differsFrom(drift.PodFields, "", pod.Fields, nil))
+		out = slices.Concat(
+			i.differsFrom(drift.Flags, "--", pod.Flags, slices.Concat(pod.Optional, ignored)),
+			i.differsFrom(drift.Probes, "", pod.Probes, nil),
+			i.differsFrom(drift.MountPaths, "", mounted, nil),
+			i.differsFrom(drift.HostPaths, "the hostPath of ", pod.Mounts, nil),
+			i.differsFrom(drift.PodFields, "", pod.Fields, nil),
+		)
 	}
 	return out, true
 }
 
-// OverwrittenDrifts is [Fleet.Overwritten] for a caller that knows that kubeadm writes the manifests.
-func (f Fleet) OverwrittenDrifts(p condition.Program, node string, s Stored) (drifts drift.List, compared bool) {
-	s.Elsewhere = false
-	differences, compared := f.Overwritten(p, node, s)
-	for _, d := range differences {
-		drifts = append(drifts, f.Find(p, node).driftOf(d))
-	}
-	return drifts, compared
-}
-
 // fromKubeadm returns those differences, unless there are too many for an edit.
-func (f Fleet) fromKubeadm(i *Instance, s Stored) []Difference {
+func (f Fleet) fromKubeadm(i *Instance, s Stored) drift.List {
 	if f.minor(i) == 0 {
 		return nil
 	}
 	out, _ := f.Overwritten(i.Program, i.Node, s)
 	altered := 0
 	for n, d := range out {
-		out[n].Assumed = !s.Config.Known && d.Value != "" || d.Aspect == drift.PodFields
-		if d.Good != "" && d.Aspect != drift.Probes && d.Aspect != drift.PodFields {
+		mayBeConfigured := !s.Config.Known && !d.Present.IsAbsent()
+		out[n].Assumed = mayBeConfigured || d.Aspect == drift.PodFields
+		if !d.Good.IsAbsent() && d.Aspect != drift.Probes && d.Aspect != drift.PodFields {
 			altered++
 		}
 	}
@@ -118,7 +116,7 @@ func (f Fleet) unknowable(i *Instance, s Stored, n kubeadm.Node) []string {
 }
 
 // differsFrom compares one aspect, if the instance's is known.
-func (i *Instance) differsFrom(a drift.Aspect, prefix string, good map[string]string, ignored []string) (out []Difference) {
+func (i *Instance) differsFrom(a drift.Aspect, prefix string, good map[string]string, ignored []string) (out drift.List) {
 	own, known := i.settings[a]
 	if !known {
 		return nil
@@ -137,10 +135,11 @@ func (i *Instance) differsFrom(a drift.Aspect, prefix string, good map[string]st
 		case want == kubeadm.Any && value != "", a == drift.HostPaths && value == "":
 		case a == drift.KubeletConfig && setup.LeavesDefault(name, value) && setup.LeavesDefault(name, want):
 		default:
-			d := Difference{Aspect: a, Name: prefix + name, Value: value, Good: want, Source: baseline.Kubeadm, GoodFrom: []string{drift.Kubeadm}, File: i.fileOf(a)}
-			if d.Changed = i.changes[d.File]; want == kubeadm.Any {
-				d.Good = drift.IsSet
+			if want == kubeadm.Any {
+				want = drift.IsSet
 			}
+			d := i.newDrift(a, prefix+name, i.fileOf(a), value, want)
+			d.Source, d.GoodFrom = baseline.Kubeadm, []string{drift.Kubeadm}
 			out = append(out, d)
 		}
 	}

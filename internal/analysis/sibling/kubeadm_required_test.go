@@ -15,7 +15,7 @@ func TestRequiredKubeletFieldsAreNoDifference(t *testing.T) {
 		"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration", "maxPods": "7",
 	})
 	got, _ := fleet.Overwritten(condition.Kubelet, "cp-1", Stored{Kubelet: map[string]string{}})
-	if len(got) != 1 || got[0].Name != "maxPods" {
+	if len(got) != 1 || got[0].Setting != "maxPods" {
 		t.Errorf("got %v, want only maxPods", got)
 	}
 }

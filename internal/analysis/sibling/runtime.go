@@ -12,18 +12,19 @@ import (
 
 // addRuncType gives the type of the handler runc a good value, if no source has one. Removing the setting would not
 // restore it: containerd 1.x drops the defaults of a handler whose table is in the file, and then starts no pod.
-func addRuncType(ds []Difference) {
+func addRuncType(ds drift.List) {
 	for n, d := range ds {
-		if d.Aspect == drift.RuntimeConfig && strings.HasSuffix(d.Name, ".runtimes.runc.runtime_type") && d.Good == "" && d.Value != setup.RuncType {
-			ds[n].Good, ds[n].Source, ds[n].GoodFrom = setup.RuncType, baseline.UpstreamDefault, []string{drift.Upstream}
+		isRuncType := d.Aspect == drift.RuntimeConfig && strings.HasSuffix(d.Setting, ".runtimes.runc.runtime_type")
+		if isRuncType && d.Good.IsAbsent() && d.Present.Text != setup.RuncType {
+			ds[n].Good, ds[n].Source, ds[n].GoodFrom = drift.ValueOf(setup.RuncType), baseline.UpstreamDefault, []string{drift.Upstream}
 		}
 	}
 }
 
 // wouldSplitDrivers reports whether the good value of a setting gives a node's runtime another cgroup driver than its kubelet.
 // A runtime's default is no good value either if the kubelet's driver is unknown.
-func (f Fleet) wouldSplitDrivers(i *Instance, d Difference) bool {
-	good := runtimeDriver(d.Name, d.Good)
+func (f Fleet) wouldSplitDrivers(i *Instance, d drift.Drift) bool {
+	good := runtimeDriver(d.Setting, d.Good.Text)
 	if d.Aspect != drift.RuntimeConfig || good == "" {
 		return false
 	}

@@ -19,14 +19,14 @@ var pauseTags = map[int]string{35: "3.10.1", 36: "3.10.2", 37: "3.10.2", 38: "3.
 
 // addSandboxImage gives a runtime's sandbox image a good value, if no other source has one. Removing the setting would select
 // the runtime's default, which a node without a registry lacks too.
-func (f Fleet) addSandboxImage(i *Instance, ds []Difference) {
+func (f Fleet) addSandboxImage(i *Instance, ds drift.List) {
 	for n, d := range ds {
-		isImage := slices.ContainsFunc(sandboxImageKeys, func(key string) bool { return strings.HasSuffix(d.Name, key) })
+		isImage := slices.ContainsFunc(sandboxImageKeys, func(key string) bool { return strings.HasSuffix(d.Setting, key) })
 		if d.Aspect != drift.RuntimeConfig || !isImage || d.Source != baseline.UpstreamDefault || !d.Healthy.IsZero() {
 			continue
 		}
-		if image, source := f.pauseImage(i); image != "" && image != d.Value {
-			ds[n].Good, ds[n].Source, ds[n].GoodFrom = image, baseline.NodeSetup, []string{source}
+		if image, source := f.pauseImage(i); image != "" && image != d.Present.Text {
+			ds[n].Good, ds[n].Source, ds[n].GoodFrom = drift.ValueOf(image), baseline.NodeSetup, []string{source}
 		}
 	}
 }

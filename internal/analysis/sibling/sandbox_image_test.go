@@ -22,8 +22,9 @@ func TestTheSandboxImageGoesBackToTheOneOfTheNode(t *testing.T) {
 		kubelet.settings[drift.Flags] = map[string]setting{"--pod-infra-container-image": {value: tt.flag}}
 		api.settings[drift.Container] = map[string]setting{healthy.Image: {value: "example.com/k8s/kube-apiserver:" + tt.apiServer}}
 		api.byKubeadm = true
-		ds := []Difference{{Aspect: drift.RuntimeConfig, Name: tt.key, Value: "other", Source: baseline.UpstreamDefault}}
-		if f.addSandboxImage(runtime, ds); ds[0].Good != tt.want {
+		ds := drift.List{runtime.newDrift(drift.RuntimeConfig, tt.key, "", "other", "")}
+		ds[0].Source = baseline.UpstreamDefault
+		if f.addSandboxImage(runtime, ds); ds[0].Good.Text != tt.want {
 			t.Errorf("%+v: got %q", tt, ds[0].Good)
 		}
 	}

@@ -67,15 +67,16 @@ var kubeadmFlags = map[string]string{
 
 // overrides lists the settings in a service's edited files that no comparison has found. A drop-in or an environment file
 // exists to differ from the unit file, so all that it sets counts. Of other files, a setting counts only if an error points at it.
-func (i *Instance) overrides(known []Difference) (out []Difference) {
+func (i *Instance) overrides(known drift.List) (out drift.List) {
 	if i.unit == "" {
 		return nil
 	}
 	for _, a := range []drift.Aspect{drift.Flags, drift.UnitSettings, drift.RuntimeConfig, drift.NetworkConfig} {
 		for _, name := range slices.Sorted(maps.Keys(i.settings[a])) {
 			s := i.settings[a][name]
-			d := Difference{Aspect: a, Name: name, Value: s.value, File: s.file, Changed: i.changes[s.file], Source: baseline.UnitDefault, GoodFrom: []string{drift.UnitFile}, Assumed: true}
-			if d.Changed.IsZero() || s.file == "" || slices.ContainsFunc(known, func(x Difference) bool { return x.Name == name }) {
+			d := i.newDrift(a, name, s.file, s.value, "")
+			d.Source, d.GoodFrom, d.Assumed = baseline.UnitDefault, []string{drift.UnitFile}, true
+			if d.At.IsZero() || s.file == "" || slices.ContainsFunc(known, func(x drift.Drift) bool { return x.Setting == name }) {
 				continue
 			}
 			entry, listed := setup.LookupService(a.Table(), name)
@@ -85,7 +86,8 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 			case listed && (s.value == entry.Default || slices.Contains(entry.Usual, s.value)):
 				continue
 			case listed, a == drift.RuntimeConfig, a == drift.Flags:
-				d.Good, d.Source, d.GoodFrom, d.Unproven = entry.Default, baseline.UpstreamDefault, []string{drift.Upstream}, true
+				d.Good, d.Unproven = drift.ValueOf(entry.Default), true
+				d.Source, d.GoodFrom = baseline.UpstreamDefault, []string{drift.Upstream}
 			default:
 				continue
 			}
@@ -96,8 +98,8 @@ func (i *Instance) overrides(known []Difference) (out []Difference) {
 }
 
 // awaitsRestart reports whether a setting of a unit or a runtime was edited after its process had started.
-func (i *Instance) awaitsRestart(d Difference) bool {
-	return d.Aspect != drift.KubeletConfig && d.Aspect.LoadsAtStart() && i.unloaded(d.Changed)
+func (i *Instance) awaitsRestart(d drift.Drift) bool {
+	return d.Aspect != drift.KubeletConfig && d.Aspect.LoadsAtStart() && i.unloaded(d.At)
 }
 
 // StartedSince reports whether the running process started at that time or later. /proc gives its start to within a second.

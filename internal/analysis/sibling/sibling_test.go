@@ -38,8 +38,12 @@ func TestDifferences(t *testing.T) {
 			i.addManifest(m, true)
 		}
 		ds, _ := f.Differences(f[0], func(string) bool { return true })
-		if got := fmt.Sprint(ds); got != "["+want+"]" {
-			t.Errorf("got %s, want [%s]", got, want)
+		var got string
+		for _, d := range ds {
+			got += fmt.Sprintf("%s is %s (%s: %s)", d.Setting, d.Present, strings.Join(d.GoodFrom, " and "), d.Good)
+		}
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 		if ds, compared := f.Differences(f[0], func(string) bool { return false }); compared || ds != nil {
 			t.Errorf("without a healthy sibling: got %v", ds)

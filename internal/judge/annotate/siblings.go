@@ -20,7 +20,7 @@ import (
 // A suspect is the one instance that a problem is about.
 type suspect struct {
 	*sibling.Instance
-	differences []sibling.Difference
+	differences drift.List
 	onset       time.Time // zero if unknown
 }
 
