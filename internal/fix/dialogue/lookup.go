@@ -28,14 +28,15 @@ const (
 func (l *Loop) lookUp(ctx context.Context, id string) (p report.Problem, err error) {
 	var isConfirmed bool
 	stored, isStored := l.storedProblem(id)
-	switch {
-	case isStored:
+	if isStored {
 		l.useRoute(l.Stored.Route)
 		if !l.View.Source.WindowSet { // a diagnosis, if it comes to that, samples for as long as the report has
 			l.View.Source.Window = max(l.View.Source.Window, min(time.Duration(l.Stored.Report.WindowSeconds)*time.Second, run.MaxWindow))
 		}
 		p, isConfirmed, err = l.confirmStored(ctx, stored, id)
-	case !l.View.Source.WindowSet:
+	}
+	isKnownRate := isStored && proof.Of(l.Stored.Report, stored).NeedsWindow
+	if !isConfirmed && err == nil && !isKnownRate && !l.View.Source.WindowSet {
 		p, isConfirmed, err = l.glanceAtAll(ctx, id)
 	}
 	if isConfirmed || err != nil {

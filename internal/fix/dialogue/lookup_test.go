@@ -87,7 +87,7 @@ func TestAStaleStoredPlanIsRefused(t *testing.T) {
 			}
 			s.expect("", true, want)(s.Problem(t.Context(), id))
 			c.wantApplied(t)
-			c.wantLooks(t, "250ms aa", "10s sound aa")
+			c.wantLooks(t, "250ms aa", "1s sound aa", "10s sound aa")
 		}
 	}
 }

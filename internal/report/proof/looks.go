@@ -15,9 +15,16 @@ import (
 // Checks returns those of some checks that the tests read.
 func (x Proof) Checks(all []*checks.Check) []*checks.Check { return x.checksWith(all, nil) }
 
-// ChecksBefore adds those that have shown the proof's problem, from which its plans follow.
+// ChecksBefore adds those that have shown the proof's problem, from which its plans follow. The plans for a node's files
+// also rest on the node's other checks, which cost the API server nothing.
 func (x Proof) ChecksBefore(all []*checks.Check, p report.Problem) []*checks.Check {
-	return x.checksWith(all, checksOf(p))
+	more := checksOf(p)
+	for _, c := range all {
+		if c.Component == collectors.Host && p.Target.Component == collectors.Host {
+			more = append(more, c.ID)
+		}
+	}
+	return x.checksWith(all, more)
 }
 
 // ChecksAfter adds those that say what is left after the repair: the checks of all functions, of all trouble in the
