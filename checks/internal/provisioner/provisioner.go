@@ -27,8 +27,8 @@ func Follow(p *checks.Pass, v *checks.Verdict, claim, message string) {
 	provisioner := claims[claim].Provisioner
 	deployment := deployments.OfProvisioner(provisioner)
 	v.With(addon.Provisioner, provisioner).With(addon.Deployment, deployment)
-	rejectedBy, _ := interpret.Classify(message, controllers.ByPodSecurity)
-	if rejectedBy == "" || !strings.Contains(provisioner, localPath) {
+	_, rejection := interpret.Classify(message, controllers.ByPodSecurity) // a PodSecurityPolicy has that class too, but no level
+	if rejection["level"] == "" || !strings.Contains(provisioner, localPath) {
 		return
 	}
 	levels, _ := checks.One(p, namespaces.PodSecurity) // without them, nothing proves the rejection
