@@ -21,7 +21,6 @@ var completions = []struct {
 	steps   func(Case) []advice.Step
 	follows func(Repair) bool
 }{
-	{steps: Case.disarmAlarm, follows: revertsSetting},
 	{steps: Case.retryControllers, follows: leavesControllerWaiting},
 	{steps: Case.renewOwnLogin, follows: isOverSSH},
 	{steps: Case.endBackOff, follows: leavesBackOff},
@@ -40,11 +39,15 @@ func (c Case) complete(chosen []Repair) []Repair {
 	return chosen
 }
 
-// disarmAlarm follows the revert of a setting that has made etcd raise NOSPACE, such as a quota that was too small.
-func (c Case) disarmAlarm() []advice.Step { return c.subject.Disarm(c.problem) }
-
-func revertsSetting(r Repair) bool {
-	return r.Has(func(s advice.Step) bool { return edit.RevertOf(s.Action) != nil })
+// withAlarmDisarmed completes the revert of a setting that has made etcd raise NOSPACE, such as a quota that was too small.
+// Without that step the revert ends nothing, so every option has it, and not only the chosen one.
+func (c Case) withAlarmDisarmed(repairs []Repair) []Repair {
+	return advice.Revise(repairs, func(r Repair) Repair {
+		if r.IsChange() && r.Has(func(s advice.Step) bool { return edit.RevertOf(s.Action) != nil }) {
+			return r.With(c.subject.Disarm(c.problem)...)
+		}
+		return r
+	})
 }
 
 // retryControllers follows a repair that lets rejected pods in, or a namespace go. Their controllers may be in a back-off of minutes.

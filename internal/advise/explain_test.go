@@ -11,7 +11,6 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors"
-	"github.com/ktriage/ktriage/internal/advise/situation"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge"
@@ -160,8 +159,9 @@ func TestTheRepairOfACredentialIsRankedByWhatTheFindingIsAbout(t *testing.T) {
 	} {
 		root := checks.Finding{Observation: condition.Observation{Kind: tt.observed}}
 		c := newCase(emptyRun(t), diagnose.Problem{Root: root})
-		repairs := c.credentialRepair(advice.Grounds{Basis: advice.FaultyCredential}, tt.isAboutFile, reissue)
-		k := c.weigh(append(c.propose(advice.Grounds{}, tt.own), repairs...), situation.Refusals{})
+		ps := proposals{kept: advice.Propose(advice.Grounds{}, tt.own)}
+		ps.addCredentialRepairs(proposeCredential(advice.Grounds{Basis: advice.FaultyCredential}, tt.isAboutFile, reissue))
+		k := c.weigh(ps.fit(c.subject))
 		var got []string
 		for _, r := range k.ranked {
 			got = append(got, r.First().What)

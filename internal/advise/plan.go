@@ -80,12 +80,10 @@ var Rules = []Rule{
 	Case.loosenRule,
 	Case.recoverFromSurvivor,
 	Case.relieveWebhook,
-	Case.replaceCredentials,
 	Case.revertChangedObject,
 	Case.revertLinkedChanges,
 	Case.revertTracedObjects,
 	Case.setUsualValue,
-	Case.trustSigningKeys,
 }
 
 // Plan decides what to do about one problem of a run.
@@ -122,7 +120,7 @@ func (c Case) weigh(ofCheck []Repair, refusals situation.Refusals) contest {
 		k.apply(v)
 	}
 	k.withheld = append(k.withheld, situation.Withheld(refusals.Vetoes)...)
-	k.ranked = c.markUnproven(c.withFirstChoice(k.ranked.merged()))
+	k.ranked = c.markUnproven(c.withFirstChoice(c.withAlarmDisarmed(k.ranked.merged())))
 	return k
 }
 

@@ -85,7 +85,11 @@ func (c Case) repairsOf(f checks.Finding) ranking {
 
 // proposalsFor returns the remedies for a finding of a problem. The problem is zero for a finding without one.
 func (r Run) proposalsFor(f checks.Finding, problem diagnose.Problem) proposals {
-	return settle(append(r.offersFor(f), r.offerServiceRevert(f, problem)...))
+	ps := settle(append(r.offersFor(f), r.offerServiceRevert(f, problem)...))
+	if isSameFinding(f, problem.Root) {
+		ps.addCredentialRepairs(append(r.trustSigningKeys(problem), r.replaceCredentials(problem)...))
+	}
+	return ps
 }
 
 // withEachStep returns the repairs with what a function makes of each step.

@@ -15,13 +15,13 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/analysis/pki"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/link"
 )
 
 // replaceCredentials proposes one repair for the nodes whose faulty certificates or kubeconfigs explain a problem.
 // A log line does not name the file, so this cannot be left to the checks.
-func (c Case) replaceCredentials() []Repair {
-	r, problem := c.run, c.problem
+func (r Run) replaceCredentials(problem diagnose.Problem) []advice.Proposal {
 	var repairs []checks.Remedy
 	var plans []*pki.Plan
 	var evidence string
@@ -50,18 +50,30 @@ func (c Case) replaceCredentials() []Repair {
 		signing.Then = len(repairs) > 0
 		repairs = append(repairs, signing)
 	}
-	return c.credentialRepair(advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}, isAboutFile, repairs...)
+	return proposeCredential(advice.Grounds{Basis: advice.FaultyCredential, Evidence: evidence}, isAboutFile, repairs...)
 }
 
-// credentialRepair fits the repair of credentials, unless the root has ended. isAboutFile says that the root is about one of their files.
-func (c Case) credentialRepair(g advice.Grounds, isAboutFile bool, remedies ...checks.Remedy) []Repair {
-	if !isSameFinding(c.subject.Finding, c.problem.Root) {
-		return nil
-	}
+// proposeCredential returns the steps of one repair of credentials. isAboutFile says that the root is about one of their files.
+func proposeCredential(g advice.Grounds, isAboutFile bool, remedies ...checks.Remedy) []advice.Proposal {
 	if isAboutFile {
 		g.Tie = advice.Named
 	}
-	return fitRemedies(c.subject, g, remedies...)
+	return advice.Propose(g, remedies...)
+}
+
+// addCredentialRepairs adds such repairs before those of the check. One for a file that the root does not name comes last
+// if the check has an edit, because a new certificate might only hide the change that the edit takes back.
+func (ps *proposals) addCredentialRepairs(repairs []advice.Proposal) {
+	hasOwnEdit := slices.ContainsFunc(remediesOf(ps.kept), func(r checks.Remedy) bool { return hasEdit(r) && isRepairRemedy(r) })
+	var first []advice.Proposal
+	for _, p := range repairs {
+		if p.Grounds.IsSecondary = hasOwnEdit && p.Grounds.Tie != advice.Named; p.Grounds.IsSecondary {
+			ps.kept = append(ps.kept, p)
+		} else {
+			first = append(first, p)
+		}
+	}
+	ps.kept = append(first, ps.kept...)
 }
 
 // credentialsByNode returns the faulty certificates and kubeconfigs of each node.
@@ -142,12 +154,12 @@ func (r Run) signByCluster(nodes []string) checks.Remedy {
 func byStrength(a, b linkedDrift) int { return cmp.Compare(a.link.Strength, b.link.Strength) }
 
 // trustSigningKeys proposes to add the missing public keys, for a problem about rejected tokens or about sa.pub.
-func (c Case) trustSigningKeys() []Repair {
-	for _, d := range c.run.linked(link.RepairCredential, c.run.Drifts, c.problem) {
+func (r Run) trustSigningKeys(problem diagnose.Problem) []advice.Proposal {
+	for _, d := range r.linked(link.RepairCredential, r.Drifts, problem) {
 		if d.Fault.Problem == drift.MissingKeys {
 			// Unless the root is about the file, the check's steps stay. They are for a leaked key, and for unread nodes.
 			grounds := advice.Grounds{Basis: advice.MissingSigningKey, Evidence: d.evidence()}
-			return c.credentialRepair(grounds, d.link.Strength == link.Named, repair.TrustKeys(*d.Fault.Trust, d.Fault.Visited))
+			return proposeCredential(grounds, d.link.Strength == link.Named, repair.TrustKeys(*d.Fault.Trust, d.Fault.Visited))
 		}
 	}
 	return nil

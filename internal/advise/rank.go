@@ -18,7 +18,7 @@ func rank(proposed []Repair) ranking {
 	}))
 	var primary, secondary ranking
 	for _, r := range byBasis {
-		if r.Grounds.IsSecondary = byBasis.isSecondary(r.Grounds); r.Grounds.IsSecondary {
+		if r.Grounds.IsSecondary = r.Grounds.IsSecondary || byBasis.givesWay(r.Grounds); r.Grounds.IsSecondary {
 			secondary = append(secondary, r)
 		} else {
 			primary = append(primary, r)
@@ -27,15 +27,9 @@ func rank(proposed []Repair) ranking {
 	return append(primary, secondary...)
 }
 
-// isSecondary reports whether a repair has to come after those with weaker evidence.
-func (ranked ranking) isSecondary(g advice.Grounds) bool {
-	switch {
-	case isOfCredential(g) && g.Tie != advice.Named: // a new certificate might only hide the change that an edit takes back
-		return ranked.weakerThan(g.Basis).has(func(s advice.Step) bool { return isRepair(s) && s.Action != nil })
-	case g.Basis == advice.TracedObject: // if the workload can comply, the changed rule may stay
-		return wakesController(ranked.withoutObjectReverts().best())
-	}
-	return false
+// givesWay reports whether the revert of a rule has to come after weaker repairs. If the workload can comply, the rule may stay.
+func (ranked ranking) givesWay(g advice.Grounds) bool {
+	return g.Basis == advice.TracedObject && wakesController(ranked.withoutObjectReverts().best())
 }
 
 // merged makes one repair of those that begin with the same command. It has the rank of the best of them.
