@@ -13,16 +13,20 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 )
 
-// TestTheOrderOfRulesChangesNoStep replays each capture with the planner's rules in another order. The steps must be
-// those that TestGoldenSteps freezes. It changes the planner's tables, so it must not run beside other tests.
-func TestTheOrderOfRulesChangesNoStep(t *testing.T) {
-	random := rand.New(rand.NewPCG(127, 4))
-	for _, name := range everyCapture(t) {
+// TestPropertiesOfRuleOrder replays captures with the planner's rules in another order. The steps must be those that
+// TestGoldenSteps freezes. It changes the planner's tables, so it must not run beside other tests.
+func TestPropertiesOfRuleOrder(t *testing.T) {
+	const sampled = 20
+	random := rand.New(rand.NewPCG(*propertySeed, 0))
+	names := everyCapture(t)
+	random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	if *propertySample > 0 {
+		names = names[:min(len(names), sampled**propertySample)]
+	}
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			var want, got report.Report
-			if judgeRecording(t, captureFile(name), &want); len(want.Problems) == 0 {
-				t.Skip("it has no problem")
-			}
+			judgeRecording(t, captureFile(name), &want)
 			shuffle(t, random, &advise.Rules)
 			shuffle(t, random, &advise.FindingRules)
 			_, out, errs := invoke("doctor", "--from", captureFile(name), "-o", "json")
