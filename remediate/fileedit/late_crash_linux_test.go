@@ -19,16 +19,23 @@ func withFlags(pod string, flags ...string) func(*rig) {
 
 func TestOnlyStatelessComponentsThatAreDownNeedNoTurn(t *testing.T) {
 	t.Parallel()
+	misdirect := func(r *rig, kubeconfig string) {
+		text, err := os.ReadFile(r.Root + kubeconfig)
+		r.must(err)
+		r.must(r.Write(kubeconfig, strings.Replace(string(text), r.API(), r.API()+"/wrong", 1)))
+	}
 	// The scheduler runs, and its kubeconfig has broken at some time after its start.
 	cutOff := func(afterStart time.Duration) func(*rig) {
 		return func(r *rig) {
-			const file = "/etc/kubernetes/scheduler.conf"
-			text, err := os.ReadFile(r.Root + file)
-			r.must(err)
-			r.must(r.Write(file, strings.Replace(string(text), r.API(), r.API()+"/wrong", 1)))
+			misdirect(r, "/etc/kubernetes/scheduler.conf")
 			r.must(r.WriteProcesses())
 			r.must(r.Write("/proc/stat", fmt.Sprintln("btime", time.Now().Add(-24*time.Hour-afterStart).Unix())))
 		}
+	}
+	// Only the kubelet has lost its way to the unready API server.
+	bypassed := func(r *rig) {
+		withFlags("kube-apiserver", "--unready")(r)
+		misdirect(r, "/etc/kubernetes/kubelet.conf")
 	}
 	const restart = "manifest kube-scheduler --set-flag v=2"
 	for name, c := range map[string]struct {
@@ -42,6 +49,7 @@ func TestOnlyStatelessComponentsThatAreDownNeedNoTurn(t *testing.T) {
 		"one that has never logged in":   {cutOff(-time.Hour), restart, true},
 		"one that may have logged in":    {cutOff(time.Hour), restart, false},
 		"an unready API server":          {withFlags("kube-apiserver", "--unready"), "manifest kube-apiserver --remove-flag unready", false},
+		"one that serves some clients":   {bypassed, "manifest kube-apiserver --remove-flag unready", false},
 		"a change that has a hazard":     {withFlags("kube-apiserver", "--crash"), "manifest kube-apiserver --set-flag api-audiences=vault", false},
 		"etcd":                           {withFlags("etcd", "--crash"), "manifest etcd --remove-flag crash", false},
 		"a pod that ktriage cannot know": {withFlags("db", "--crash"), "manifest db --remove-flag crash", false},

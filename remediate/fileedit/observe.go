@@ -40,6 +40,8 @@ const (
 
 func access(kubeconfig string) string { return "API access with " + kubeconfig }
 
+func isAccess(name string) bool { return strings.HasPrefix(name, access("")) }
+
 // A part is something that works or does not.
 type part struct {
 	seen    bool

@@ -18,8 +18,8 @@ func (e *Edit) MayRunTogether() bool {
 		switch e.before.role(name) {
 		case host.Scheduler, host.Controllers:
 			return false
-		case host.APIServer: // one that fails a probe may still serve
-			return e.before[name].running && e.before[access(e.node.kubelet)].ok()
+		case host.APIServer: // one that fails a probe may still serve, if only the clients that bypass the load balancer
+			return e.before[name].running && slices.ContainsFunc(e.before.healthy(), isAccess)
 		}
 		return true
 	}

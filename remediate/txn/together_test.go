@@ -22,7 +22,7 @@ func (r *recovering) Preview(context.Context, Direction) (Preview, error) {
 	return Preview{Changes: true}, nil
 }
 
-func (r *recovering) WasDown() bool { return r.previews == 1 }
+func (r *recovering) MayRunTogether() bool { return r.previews == 1 }
 
 func TestAReplicaThatHasRecoveredIsNotEditedWithTheOthers(t *testing.T) {
 	r := Runner{

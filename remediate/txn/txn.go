@@ -437,7 +437,7 @@ func (r Runner) agree(ctx context.Context, e *journal.Entry, t Target, d Directi
 			return nil, err
 		}
 	}
-	hasRecovered := r.IsTogether != nil && r.IsTogether() && !wasDown(t)
+	hasRecovered := r.IsTogether != nil && r.IsTogether() && !mayRunTogether(t)
 	if hasRecovered || (wasRescue && !isRescue(t)) { // the other replicas or etcd members may be restarting at this moment
 		return nil, errors.New("a component has recovered since the preview, so nothing was changed")
 	}
