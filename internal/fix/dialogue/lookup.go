@@ -118,23 +118,24 @@ func holdsUnrepeated(stored, now report.Problem) bool {
 	for _, repair := range stored.Repairs() {
 		for _, step := range repair.Planned() {
 			for _, fix := range step.Fixes {
-				switch action := fix.Action.(type) {
-				case *edit.Recipe:
-					continue
-				case *edit.Object, *edit.TakeBack:
-					return false
-				case *edit.File:
-					if action.Kind != edit.Unit {
-						return false
-					}
-				}
-				if len(now.Plans) > 0 {
+				_, isRecipe := fix.Action.(*edit.Recipe)
+				if !isRecipe && (len(now.Plans) > 0 || !overwritesNothing(fix.Action)) {
 					return false
 				}
 			}
 		}
 	}
 	return true
+}
+
+func overwritesNothing(action checks.Action) bool {
+	switch action := action.(type) {
+	case *edit.Throttle, *edit.Pruning, *edit.HelmHistory, *edit.Retry:
+		return true
+	case *edit.File:
+		return action.Kind == edit.Unit
+	}
+	return false
 }
 
 func isSameCluster(a, b *report.Report) bool {

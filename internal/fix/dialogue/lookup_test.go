@@ -10,6 +10,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix/storedplan"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -148,6 +149,19 @@ func TestTheStoredPlanOfARateOverwritesNoSetting(t *testing.T) {
 		s.expect("", true, "nothing was changed")(s.Problem(t.Context(), id))
 		c.wantApplied(t)
 	}
+}
+
+func TestTheStoredPlanOfARateUncordonsNoNodes(t *testing.T) {
+	uncordon := step("nodes w-1 w-2")
+	line, _ := command.Place{}.Call(&edit.Nodes{
+		Names: []string{"w-1", "w-2"}, Changes: []edit.Change{{Op: edit.Set, Name: "spec.unschedulable", Value: "false"}},
+	})
+	uncordon.Command, uncordon.Fixes = line.Text, line.Fixes
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{uncordon}, isRate: true})
+	s, id := c.afterDoctor(t)
+	c.faults[0].steps = nil // a drain has begun
+	s.expect("", true, "nothing was changed")(s.Problem(t.Context(), id))
+	c.wantApplied(t)
 }
 
 func TestTheIDOfAStoredProblemIsNotThatOfAnotherCluster(t *testing.T) {
