@@ -102,7 +102,8 @@ func (x *Fixer) renewalOnHosts(ctx context.Context) *kubeletcert.Renewal {
 				return installation(chain).Args()[2:], err
 			}
 			x.hosts = hosts
-			return x.onHosts(ctx, remoteedit.Command{Name: "fix " + edit.KubeletCertificate, EditFor: editFor, IsConfirmed: true}, nil)
+			// The cluster signs only for a kubelet whose certificate has expired, and which does not renew its Lease.
+			return x.onHosts(ctx, remoteedit.Command{Name: "fix " + edit.KubeletCertificate, EditFor: editFor, AreDown: true, IsConfirmed: true}, nil)
 		},
 	}
 }

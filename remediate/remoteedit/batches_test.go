@@ -27,6 +27,8 @@ type fleet struct {
 	// isUnverifiable says that no test covers the setting, and isWorking that the nodes were not down.
 	isUnverifiable, isWorking bool
 	isConfirmed               bool
+	// hasOwnEdits gives each host an edit that has no dry run, and areDown is [Command.AreDown].
+	hasOwnEdits, areDown bool
 
 	testPods atomic.Int32
 	mu       sync.Mutex
@@ -107,6 +109,9 @@ func (f *fleet) rollOut(ctx context.Context, hosts []string, operator txn.Operat
 		Command: Command{Brief: true, MayBatch: true, IsConfirmed: f.isConfirmed, StartTestPod: startTestPod, Operator: operator}, hosts: hosts,
 		console: console.Console{Stdout: io.Discard, Stderr: io.Discard},
 	}
+	if f.hasOwnEdits {
+		r.EditFor, r.AreDown = func(context.Context, string) ([]string, error) { return nil, nil }, f.areDown
+	}
 	for _, host := range hosts {
 		r.sessions, r.dryRuns = append(r.sessions, f.session(host, false)), append(r.dryRuns, f.session(host, true))
 	}
@@ -135,6 +140,15 @@ func TestWorkersAreEditedInBatchesOnceOneIsProved(t *testing.T) {
 			fleet: &fleet{}, hosts: slices.Insert(workers(8), 5, "cp-1", "cp-2"), batches: []int{1, 1, 2, 2, 1, 1, 2},
 		},
 		"proved by a pod alone": {fleet: &fleet{isUnverifiable: true}, hosts: workers(8), batches: []int{1, 1, 2, 4}},
+		"expired certificates": {
+			fleet: &fleet{isUnverifiable: true, hasOwnEdits: true, areDown: true}, hosts: workers(8), batches: []int{1, 1, 2, 4},
+		},
+		"own edits of nodes that may work": {
+			fleet: &fleet{isUnverifiable: true, hasOwnEdits: true}, hosts: workers(8), batches: []int{1}, failure: "not verified on w-001",
+		},
+		"no pod starts with a new certificate": {
+			fleet: &fleet{podFails: "w-001", hasOwnEdits: true, areDown: true}, hosts: workers(8), batches: []int{1}, failure: "not verified on w-001",
+		},
 		"unverified on nodes that work": {
 			fleet: &fleet{isUnverifiable: true, isWorking: true}, hosts: workers(8), batches: []int{1}, failure: "not verified on w-001",
 		},

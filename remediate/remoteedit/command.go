@@ -34,6 +34,8 @@ type Command struct {
 	Edit []string // the arguments that describe the edit, which go on standard input
 	// EditFor, if set, gives each host its own Edit. It is called whenever a session with that host begins.
 	EditFor func(ctx context.Context, host string) ([]string, error)
+	// AreDown says that EditFor has an edit only for a host that is down. It stands for the dry run, which such an edit cannot have.
+	AreDown bool
 	// Hint says how to go on after a failure, if the command makes no edit that ktriage fix undo lists.
 	Hint string
 

@@ -162,7 +162,7 @@ func (r *rollout) names(indexes []int) (hosts []string) {
 
 func (r *rollout) areDown(ctx context.Context, hosts []int) bool {
 	if r.EditFor != nil { // preparing such an edit may be a change
-		return false
+		return r.AreDown
 	}
 	isDown := make([]bool, len(hosts))
 	var asking sync.WaitGroup
