@@ -306,14 +306,9 @@ func (r Runner) Run(ctx context.Context, e *journal.Entry, t Target) error {
 type Outage interface{ WasDown() bool }
 
 func (r Runner) noteOutage(t Target) {
-	if r.OnOutage != nil && wasDown(t) {
+	if outage, ok := t.(Outage); ok && r.OnOutage != nil && outage.WasDown() {
 		r.OnOutage()
 	}
-}
-
-func wasDown(t Target) bool {
-	outage, ok := t.(Outage)
-	return ok && outage.WasDown()
 }
 
 // printUndo prints the undo command, after what it cannot do.

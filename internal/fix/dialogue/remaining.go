@@ -21,10 +21,10 @@ type success struct {
 
 // isOver reports whether a problem of the latest report is only what an outage or the last repair has left behind.
 func (l *Loop) isOver(p report.Problem) bool {
-	if proof.IsAftermath(p) || l.success == nil {
-		return proof.IsAftermath(p)
+	if proof.IsAftermath(p) {
+		return true
 	}
-	return l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
+	return l.success != nil && l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
 }
 
 // succeed takes the problems that are left from the proof's last look. That look is too short for a rate: it may miss one,
