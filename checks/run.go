@@ -90,18 +90,9 @@ func Facts(checks []*Check) []collectors.Any {
 func Values(checks []*Check) map[string]int {
 	out := map[string]int{}
 	for _, c := range checks {
-		seen := map[string]bool{}
-		var visit func([]collectors.Any)
-		visit = func(fs []collectors.Any) {
-			for _, f := range fs {
-				if !seen[f.Name()] {
-					seen[f.Name()] = true
-					out[f.Name()]++
-					visit(f.Requires())
-				}
-			}
+		for _, f := range collectors.WithNeeds(c.Needs) {
+			out[f.Name()]++
 		}
-		visit(c.Needs)
 	}
 	return out
 }

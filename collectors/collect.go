@@ -72,6 +72,7 @@ type Collection struct {
 	kept  map[string]*exchange // by key, for others to share
 	done  chan *exchange       // those that are answered
 
+	settled  []*pending     // all facts that have their first answers
 	previous *previousLooks // nil except during Extend
 
 	precedence *precedence // nil once nothing is deferred
@@ -265,6 +266,7 @@ func (c *Collection) close(ctx context.Context, s *Snapshot) {
 // settle makes the answers of a fact, if they do not depend on the window, and
 // returns the facts that waited for it alone.
 func (c *Collection) settle(s *Snapshot, p *pending) []*pending {
+	c.settled = append(c.settled, p)
 	if p.isLate() {
 		c.late = append(c.late, p)
 		// A fact that is asked by what this one says finds a gap, not a value

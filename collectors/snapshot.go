@@ -55,7 +55,7 @@ func (s *Snapshot) Has(f Any) bool {
 
 // Without returns the snapshot less the named facts.
 func (s *Snapshot) Without(names ...string) *Snapshot {
-	out := &Snapshot{At: s.At, Window: s.Window, answers: maps.Clone(s.answers), samplings: s.samplings}
+	out := &Snapshot{At: s.At, Window: s.Window, answers: maps.Clone(s.answers), timings: s.timings, samplings: s.samplings}
 	for _, name := range names {
 		delete(out.answers, name)
 	}
@@ -64,7 +64,7 @@ func (s *Snapshot) Without(names ...string) *Snapshot {
 
 // With returns the snapshot plus the facts that only other has.
 func (s *Snapshot) With(other *Snapshot) *Snapshot {
-	out := &Snapshot{At: s.At, Window: s.Window, answers: maps.Clone(other.answers), samplings: s.samplings}
+	out := &Snapshot{At: s.At, Window: s.Window, answers: maps.Clone(other.answers), timings: s.timings, samplings: s.samplings}
 	maps.Copy(out.answers, s.answers)
 	return out
 }

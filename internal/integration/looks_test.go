@@ -72,11 +72,10 @@ func TestLooksOfARepair(t *testing.T) {
 			x := proof.Of(whole, p)
 			testStoredReport(t, whole)
 
-			after := x.ChecksAfter(all, whole)
-			if len(after) < len(all) {
-				rep := lookAt(t, capture, after)
+			if few := x.Checks(all); len(few) < len(all) {
+				rep := lookAt(t, capture, few)
 				if got := x.Judge(proof.Observation{Report: rep, Repaired: rep.StartedAt.Add(-time.Hour)}); got.Verdict == proof.Fixed {
-					t.Errorf("the last look says FIXED without a repair: %q", got.Evidence)
+					t.Errorf("the proof's checks say FIXED without a repair: %q", got.Evidence)
 				}
 			}
 			if before := x.ChecksBefore(all, p); len(before) < len(all) {

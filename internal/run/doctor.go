@@ -37,6 +37,10 @@ type DoctorOptions struct {
 	RecallOnly bool // the run is compared with the last healthy one, and never replaces it
 	// AppliesPlans gives each step that takes a change back a [PlannedRevert].
 	AppliesPlans bool
+	// Reuse is for a command that runs several diagnoses. A run that may finish early takes no earlier facts.
+	Reuse Reuse
+	// OnlyChecks leaves out the vital signs and the counters of the past, which need every component's metrics.
+	OnlyChecks bool
 
 	Wait    time.Duration  // how long to repeat the run until it passes
 	Despite []string       // the checks and problem IDs whose warnings do not keep it from passing
@@ -171,6 +175,9 @@ func (env *Env) doctorOnce(ctx context.Context, d DoctorOptions, baseline *repor
 	j.MayFinishEarly = d.Quick && !d.Source.WindowSet && !d.Deep && d.UpgradeTo == 0 && baseline == nil && d.Continue == nil && d.Wait == 0 &&
 		d.Workload.Name == "" // the first critical cause may not be the workload's
 	j.viewFlags = d.ViewFlags()
+	if j.reuse, j.onlyChecks = d.Reuse, d.OnlyChecks; j.MayFinishEarly {
+		j.reuse.For = nil
+	}
 	if d.RecallOnly {
 		j.Memory = Recalls
 	}

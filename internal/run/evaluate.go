@@ -134,6 +134,9 @@ type Spec struct {
 
 	Reword func(*checks.Finding) // see Env
 
+	Reuse      Reuse // of the facts from the API
+	OnlyChecks bool  // see DoctorOptions
+
 	companionResult func() Result        // waits for it
 	workstation     *collectors.Snapshot // for a node's capture, that of the run which it is part of; else nil
 	oneOfSeveral    bool                 // its result will be combined with those of other viewpoints
@@ -217,6 +220,8 @@ func (s Spec) primary(ctx context.Context) Result {
 		// See suite.NamesWriter: that is not worth a scrape of every API server from every node.
 		facts = slices.DeleteFunc(facts, func(f collectors.Any) bool { return f == apiserver.Requests || f == apiserver.StoreDemand })
 		facts = slices.Concat(report.Facts, facts, []collectors.Any{lookback.Etcd, etcd.ApplyLatency})
+	case s.OnlyChecks:
+		facts = slices.Concat(report.Facts, facts, []collectors.Any{healthy.Given})
 	default:
 		facts = slices.Concat(report.Facts, facts, vitals.Facts(), lookback.Facts(), []collectors.Any{healthy.Given})
 		if s.Recorder != nil {
@@ -229,7 +234,8 @@ func (s Spec) primary(ctx context.Context) Result {
 	if s.Past == nil && slices.Contains(facts, collectors.Any(load.Attribution)) {
 		facts = append(facts, load.SteadyWrites)
 	}
-	opts := collectors.Options{Recorder: s.Recorder, Value: checks.Values(cs)}
+	facts = append(facts, s.More...)
+	opts := collectors.Options{Recorder: s.Recorder, Value: checks.Values(cs), Known: s.Reuse.known(s.Started, cs, facts)}
 	if s.Observer != nil {
 		tick := time.NewTicker(previewEvery)
 		defer tick.Stop()
@@ -239,7 +245,9 @@ func (s Spec) primary(ctx context.Context) Result {
 		opts.Ahead, opts.Sampled, opts.Cut = stateFacts(cs, facts), s.judgeFirstSample(ctx, cs), s.shortcut.cut
 	}
 	began := time.Now()
-	c := collectors.Collect(ctx, s.withSteadyWrites(s.withPauses(s.withHealthy())), s.Started, s.Window, opts, append(facts, s.More...)...)
+	src := s.withSteadyWrites(s.withPauses(s.withHealthy()))
+	c := collectors.Collect(ctx, src, s.Started, s.Window, opts, facts...)
+	s.Reuse.keep(c)
 	check := s.check
 	if c.WasCut {
 		check = s.checkKnown
@@ -251,7 +259,8 @@ func (s Spec) primary(ctx context.Context) Result {
 	if s.Past != nil {
 		findings = lasting(ctx, c, s.Past, cs, s.Tuning, findings)
 	}
-	return Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil, FinishedEarly: c.WasCut}
+	r := Result{Snapshot: c.Snapshot, Checks: cs, Findings: findings, Companion: s.Companion != nil, FinishedEarly: c.WasCut}
+	return s.confirmTrouble(ctx, src, r, opts.Known)
 }
 
 // Applicable returns the checks that can run on the local node, or else those

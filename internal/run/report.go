@@ -60,6 +60,9 @@ type Job struct {
 	seeksRevert bool
 	// plansReverts is [DoctorOptions.AppliesPlans].
 	plansReverts bool
+	// reuse and onlyChecks are as in [DoctorOptions].
+	reuse      Reuse
+	onlyChecks bool
 }
 
 // Diagnose evaluates the checks and makes the report. It does not fail: what could
@@ -97,6 +100,10 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	spec.AllChanges = j.listsReverts
 	spec.UnprovenChanges = j.seeksRevert
 	spec.texts = env.texts()
+	spec.OnlyChecks = j.onlyChecks
+	if !o.Node {
+		spec.Reuse = j.reuse
+	}
 	spec.Loose = o.files != nil && !o.files.withCapture
 	if o.past != nil {
 		spec.Past, wait = o.past, min(wait, shortWindow)

@@ -20,31 +20,16 @@ func KnownFacts() Known {
 	usual := slices.DeleteFunc(slices.Clone(suite.All()), func(c *checks.Check) bool { return c.Deep })
 	everyRun := slices.Concat(report.Facts, vitals.Facts(), checks.Facts(usual))
 	everyRun = append(everyRun, apiserver.RequestTime) // no check reads it, but every run has its metrics
-	shallow := withNeeds(everyRun)
+	shallow := collectors.WithNeeds(everyRun)
 	out := Known{Deep: map[string]bool{}}
-	for name, f := range withNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts())) {
+	for _, f := range collectors.WithNeeds(slices.Concat(everyRun, checks.Facts(suite.All()), pending.Facts())) {
 		if !Open(f) {
 			continue
 		}
 		out.Facts = append(out.Facts, f)
-		out.Deep[name] = shallow[name] == nil
+		out.Deep[f.Name()] = !slices.Contains(shallow, f)
 	}
 	slices.SortFunc(out.Facts, func(a, b collectors.Any) int { return strings.Compare(a.Name(), b.Name()) })
-	return out
-}
-
-func withNeeds(fs []collectors.Any) map[string]collectors.Any {
-	out := map[string]collectors.Any{}
-	var visit func([]collectors.Any)
-	visit = func(fs []collectors.Any) {
-		for _, f := range fs {
-			if out[f.Name()] == nil {
-				out[f.Name()] = f
-				visit(f.Requires())
-			}
-		}
-	}
-	visit(fs)
 	return out
 }
 

@@ -159,7 +159,7 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	w := l.newWatch(x, view)
 	w.wasHeld = !l.changeBegan.IsZero() && l.Console.Now().Sub(l.changeBegan) >= heldTime
 	if dependsOnPause(record) { // any check may show that the owner syncs all the same
-		w.closingChecks = view.Checks
+		w.unaffected = nil
 	}
 	result := w.prove(ctx, wait)
 	if result.Verdict == proof.Fixed && record.Stage != sequence.Applied && !record.HasOnlyTidyingLeft() {

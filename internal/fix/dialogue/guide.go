@@ -32,8 +32,8 @@ type tour struct {
 func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 	t := tour{passed: map[string]bool{}}
 	first := l.View
-	first.Quick, first.LooksOnce = true, false
-	if err := l.diagnose(ctx, first); err != nil {
+	first.LooksOnce = false
+	if err := l.diagnoseUnknown(ctx, first); err != nil {
 		return "", err
 	}
 	l.offerResume(ctx, &t)

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -24,36 +25,39 @@ const (
 	glanceLimit = 10 * time.Second
 )
 
-// lookUp returns the problem with an ID. If a short look confirms its plan, there is no diagnosis.
-func (l *Loop) lookUp(ctx context.Context, id string) (p report.Problem, err error) {
-	var isConfirmed bool
+// lookUp returns the problem with an ID. If a short look confirms its stored plan, there is no diagnosis.
+func (l *Loop) lookUp(ctx context.Context, id string) (report.Problem, error) {
+	wanted := func(rep *report.Report) (report.Problem, bool) {
+		p, found := findNamed(rep, id)
+		return p, found && isNamed(p, id)
+	}
 	stored, isStored := l.storedProblem(id)
 	if isStored {
 		l.useRoute(l.Stored.Route)
 		if !l.View.Source.WindowSet { // a diagnosis, if it comes to that, samples for as long as the report has
 			l.View.Source.Window = max(l.View.Source.Window, min(time.Duration(l.Stored.Report.WindowSeconds)*time.Second, run.MaxWindow))
 		}
-		p, isConfirmed, err = l.confirmStored(ctx, stored, id)
+		if p, isConfirmed, err := l.confirmStored(ctx, stored, id); isConfirmed || err != nil {
+			return p, err
+		}
+		if proof.Of(l.Stored.Report, stored).NeedsWindow {
+			wanted = nil
+		}
 	}
-	isKnownRate := isStored && proof.Of(l.Stored.Report, stored).NeedsWindow
-	if !isConfirmed && err == nil && !isKnownRate && !l.View.Source.WindowSet {
-		p, isConfirmed, err = l.glanceAtAll(ctx, id)
-	}
-	if isConfirmed || err != nil {
-		return p, err
-	}
-	if err := l.diagnose(ctx, l.View); err != nil {
-		return p, err
+	view := l.View
+	view.Reuse.For = view.Checks
+	if err := l.diagnoseStatesFirst(ctx, view, wanted); err != nil {
+		return report.Problem{}, err
 	}
 	p, found := findNamed(l.latest, id)
 	hasChoice := found && (isNamed(p, id) || (l.Interactive && len(p.Plans) > 0))
-	if !hasChoice && !isStored && !l.View.Route().IsZero() {
-		if narrow, hasPlan := l.findWithoutRoutes(ctx, id); hasPlan {
+	if !hasChoice && !isStored && !view.Route().IsZero() {
+		if narrow, hasPlan := l.findWithoutRoutes(ctx, view, id); hasPlan {
 			return narrow, nil
 		}
 	}
 	if !found {
-		err = fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
+		err := fmt.Errorf("no problem has the ID %s now, so nothing was changed", report.ParsePlanID(id).Problem)
 		return p, usererr.Hint(err, "it has ended or changed, or this run cannot see it; ktriage doctor shows the present problems")
 	}
 	return p, nil
@@ -107,7 +111,7 @@ func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (
 	case !x.NeedsWindow || !holdsUnrepeated(p, now) || !x.StillFails(rep):
 		return p, false, nil
 	}
-	l.latest, l.allChecked = before, before.StartedAt
+	l.latest = before
 	before.StartedAt = rep.StartedAt // a proof takes what has worked since then for a success
 	return p, true, nil
 }
@@ -160,27 +164,49 @@ func glanceView(view run.DoctorOptions) run.DoctorOptions {
 	return view
 }
 
-// glanceAtAll diagnoses without waiting for a window. That is enough if it finds the plan, and its problem is a state.
-func (l *Loop) glanceAtAll(ctx context.Context, id string) (_ report.Problem, isConfirmed bool, _ error) {
-	view := glanceView(l.View)
-	view.Source.Window = stateWindow
-	if err := l.diagnose(ctx, view); err != nil {
-		return report.Problem{}, false, err
+// diagnoseStatesFirst samples a whole window only if a short one does not give the wanted problem a plan, or if that
+// problem is a rate. The second step adds to the facts of the first. Without a wanted function, there is no short window.
+func (l *Loop) diagnoseStatesFirst(ctx context.Context, view run.DoctorOptions, wanted func(*report.Report) (report.Problem, bool)) error {
+	if wanted == nil || view.Source.WindowSet {
+		return l.diagnose(ctx, view)
 	}
-	p, found := findNamed(l.latest, id)
-	if !found || !isNamed(p, id) || len(p.Plans) == 0 {
-		return p, false, nil
+	short := glanceView(view)
+	short.Source.Window = stateWindow
+	if err := l.diagnose(ctx, short); err != nil {
+		return err
 	}
-	x := proof.Of(l.latest, p)
-	wasCutShort := view.Source.Timeout > 0 && l.latest.DurationSeconds >= view.Source.Timeout.Seconds()
-	mayLackTests := wasCutShort && !x.IsOutage // the test of an outage is the canary
-	return p, !x.NeedsWindow && !mayLackTests, nil
+	if p, found := wanted(l.latest); found && len(p.Plans) > 0 {
+		x := proof.Of(l.latest, p)
+		wasCutShort := short.Source.Timeout > 0 && l.latest.DurationSeconds >= short.Source.Timeout.Seconds()
+		mayLackTests := wasCutShort && !x.IsOutage // the test of an outage is the canary
+		if !x.NeedsWindow && !mayLackTests {
+			return nil
+		}
+	}
+	view.Reuse.For = view.Checks
+	return l.diagnose(ctx, view)
+}
+
+// diagnoseUnknown is for a diagnosis that looks for no particular problem. It ends early if a critical cause is certain.
+// A run can tell that from its first sample, but not while it waits for nodes.
+func (l *Loop) diagnoseUnknown(ctx context.Context, view run.DoctorOptions) error {
+	if !view.Node.SSH.On {
+		view.Quick = true
+		return l.diagnose(ctx, view)
+	}
+	return l.diagnoseStatesFirst(ctx, view, func(rep *report.Report) (report.Problem, bool) {
+		if len(rep.Problems) == 0 {
+			return report.Problem{}, false
+		}
+		first := rep.Problems[0]
+		return first, first.Status == checks.Critical && first.Confidence == diagnose.Confirmed
+	})
 }
 
 // findWithoutRoutes is for a report from another machine. Its command has the routes that its plan needs, and a diagnosis
 // with those may see more than the report did.
-func (l *Loop) findWithoutRoutes(ctx context.Context, id string) (report.Problem, bool) {
-	rep, err := l.see(ctx, l.View.WithRoute(command.Route{}))
+func (l *Loop) findWithoutRoutes(ctx context.Context, view run.DoctorOptions, id string) (report.Problem, bool) {
+	rep, err := l.see(ctx, view.WithRoute(command.Route{}))
 	if err != nil { // the wider diagnosis stands
 		return report.Problem{}, false
 	}

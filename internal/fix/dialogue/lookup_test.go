@@ -34,14 +34,16 @@ func (c *cluster) afterDoctor(t *testing.T) (_ session, planID string) {
 	return s, rep.Problems[0].Plans[0].ID
 }
 
-// wantLooks takes the window and the checks of each.
+// wantLooks takes the window and the checks of each. A star marks a check that may judge earlier facts.
 func (c *cluster) wantLooks(t *testing.T, want ...string) {
 	t.Helper()
 	var got []string
 	for _, view := range c.looks {
 		text := fmt.Sprint(view.Source.Window)
 		for _, check := range view.Checks {
-			text += " " + strings.TrimPrefix(string(check.ID), "check-")
+			if text += " " + strings.TrimPrefix(string(check.ID), "check-"); slices.Contains(view.Reuse.For, check) {
+				text += "*"
+			}
 		}
 		got = append(got, text)
 	}
@@ -60,7 +62,7 @@ func TestAStoredPlanNeedsNoDiagnosis(t *testing.T) {
 	s, id := c.afterDoctor(t)
 	s.Wait = time.Minute
 	s.expect(proof.Fixed, false, "fault aa", "FIXED", "fault bb", "ktriage fix --problem bb-")(s.Problem(t.Context(), id))
-	c.wantLooks(t, "250ms aa", "1s aa", "1s aa bb")
+	c.wantLooks(t, "250ms aa", "1s aa", "1s sound* aa bb*")
 	if !s.HasCriticalProblem() {
 		t.Error("the other problem does not count")
 	}
@@ -71,7 +73,7 @@ func TestTheDialogueDiagnosesOnceForSeveralRepairs(t *testing.T) {
 	s := c.session(t, true, "y", "y", "y").withChecks(c)
 	s.Wait = time.Minute
 	s.expect(proof.Fixed, false, "FIXED", "fault bb", "Show the plan", "FIXED")(s.Guide(t.Context()))
-	c.wantLooks(t, "10s sound aa bb", "1s aa", "1s aa bb", "1s bb", "1s bb")
+	c.wantLooks(t, "10s sound aa bb", "1s aa", "1s sound* aa bb*", "1s bb", "1s sound* aa* bb")
 }
 
 func TestAStaleStoredPlanIsRefused(t *testing.T) {
@@ -88,7 +90,7 @@ func TestAStaleStoredPlanIsRefused(t *testing.T) {
 			}
 			s.expect("", true, want)(s.Problem(t.Context(), id))
 			c.wantApplied(t)
-			c.wantLooks(t, "250ms aa", "1s sound aa", "10s sound aa")
+			c.wantLooks(t, "250ms aa", "1s sound* aa*", "10s sound* aa*")
 		}
 	}
 }
@@ -172,12 +174,24 @@ func TestTheIDOfAStoredProblemIsNotThatOfAnotherCluster(t *testing.T) {
 	c.wantApplied(t)
 }
 
-func TestAnOldReportDoesNotDecideTheExitCode(t *testing.T) {
-	c := newCluster(t, deletion("aa"))
-	s, id := c.afterDoctor(t)
-	c.now, s.Wait = c.now.Add(passesFor), time.Minute
-	s.expect(proof.Fixed, false)(s.Problem(t.Context(), id))
-	c.wantLooks(t, "250ms aa", "1s aa", "1s sound aa")
+func TestTheNodesAreSampledOnlyIfNoCriticalCauseIsCertain(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*fault)
+		want   []string
+	}{
+		"a critical state": {func(*fault) {}, []string{"1s sound aa"}},
+		"a warning":        {func(f *fault) { f.status = checks.Warning }, []string{"1s sound aa", "10s sound* aa*"}},
+		"a rate":           {func(f *fault) { f.isRate = true }, []string{"1s sound aa", "10s sound* aa*"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, deletion("aa"))
+			tt.change(&c.faults[0])
+			s := c.session(t, true, "n").withChecks(c)
+			s.View = s.View.WithRoute(command.OverSSH("cp-1"))
+			s.expect("", true, "fault aa", "Continue?")(s.Guide(t.Context()))
+			c.wantLooks(t, tt.want...)
+		})
+	}
 }
 
 func TestTheRatesThatAreLeftAreThoseOfTheDiagnosis(t *testing.T) {

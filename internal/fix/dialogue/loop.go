@@ -3,8 +3,8 @@
 //
 // Its entry points return a verdict if they have changed something. An error without a verdict means that nothing was changed.
 //
-// One command diagnoses at most once, unless something goes wrong. A plan that doctor has stored needs only a look at its
-// problem's checks (lookup.go). The proof repeats its own checks (watch.go), and its last look says what is left (remaining.go).
+// One command keeps one collection, a [run.Session]. A plan that doctor has stored needs only a look at its problem's checks
+// (lookup.go). The proof repeats its own checks (watch.go), and its last look says what is left (remaining.go).
 //
 // An ID that no problem has any longer is refused, unless a present problem's plan has the very same steps.
 package dialogue
@@ -78,10 +78,7 @@ type Loop struct {
 	// latest is the newest report, and diagnosedCluster the cluster that was selected when the first diagnosis began.
 	latest           *report.Report
 	diagnosedCluster sequence.Cluster
-	// isPartial says that the latest report has only the checks of [proof.Proof.ChecksAfter].
-	isPartial bool
-	// allChecked is when the latest report with all checks began.
-	allChecked       time.Time
+	session          run.Session
 	success          *success  // the last one
 	changeBegan      time.Time // the latest step that changes a setting
 	hasPrinted       bool
@@ -120,7 +117,7 @@ func (l *Loop) print(content func(*layout.Screen)) {
 func (l *Loop) diagnose(ctx context.Context, view run.DoctorOptions) error {
 	rep, err := l.see(ctx, view)
 	if err == nil {
-		l.latest, l.isPartial, l.allChecked = rep, false, rep.StartedAt
+		l.latest = rep
 	}
 	return err
 }
@@ -131,6 +128,7 @@ func (l *Loop) see(ctx context.Context, view run.DoctorOptions) (*report.Report,
 		l.diagnosedCluster = l.Cluster()
 	}
 	view.Source.IsLook = view.Source.WindowSet && view.Source.Window <= rateWindow
+	view.Reuse.Session = &l.session
 	rep, err := l.Diagnose(ctx, view)
 	if now := l.Cluster(); now != l.diagnosedCluster {
 		return nil, fmt.Errorf("%s is selected now, in place of %s", now, l.diagnosedCluster)

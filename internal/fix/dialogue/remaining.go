@@ -59,24 +59,15 @@ func hasID(problems []report.Problem, id string) bool {
 
 // hasSettledPlans reports whether a whole diagnosis would give a problem of the latest report the plans that it has there.
 func (l *Loop) hasSettledPlans(p report.Problem) bool {
-	switch {
-	case len(p.Plans) == 0:
-		return false
-	case !l.isLastLook():
-		return !l.isPartial
-	case hasID(otherRates(l.success.before, l.success.proof), p.ID):
-		return false
-	}
-	before, _ := findProblem(l.success.before, p.ID)
-	return !l.isPartial || hasPlansOf(p, before, before.ID)
+	return len(p.Plans) > 0 && !(l.isLastLook() && hasID(otherRates(l.success.before, l.success.proof), p.ID))
 }
 
 // isLastLook reports whether the latest report is the last look of a proof.
 func (l *Loop) isLastLook() bool { return l.success != nil && l.success.look == l.latest }
 
-// settle returns a problem that the operator has asked to see. If only a proof's look has shown it, that takes a diagnosis.
+// settle returns a problem that the operator has asked to see. A rate, or a problem without a plan, gets a whole window first.
 func (l *Loop) settle(ctx context.Context, p report.Problem) (_ report.Problem, isStillThere bool) {
-	if isDiagnosed := !l.isLastLook() && !l.isPartial; isDiagnosed || l.hasSettledPlans(p) {
+	if !l.isLastLook() || l.hasSettledPlans(p) {
 		return p, true
 	}
 	l.refresh(ctx)

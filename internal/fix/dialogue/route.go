@@ -115,7 +115,7 @@ func (l *Loop) widenView(ctx context.Context, route command.Route, purpose strin
 func (l *Loop) diagnoseOverSSH(ctx context.Context, hosts []string) (widened bool, err error) {
 	wider := l.View.WithRoute(command.Route{SSH: true, Hosts: hosts, Exec: l.View.Route().Exec})
 	l.Console.ProgressNote("diagnosing the nodes")
-	if err := l.diagnose(ctx, wider); err != nil {
+	if err := l.diagnoseUnknown(ctx, wider); err != nil {
 		return false, err
 	}
 	l.View = wider

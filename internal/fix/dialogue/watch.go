@@ -20,8 +20,6 @@ const (
 	rateWindow  = 5 * time.Second
 	// diagnoseAfter is when a failing proof gets a whole diagnosis, which looks for what makes it fail. Others follow after each settleTime.
 	diagnoseAfter = 10 * time.Second
-	// passesFor is how long a check that has passed is not repeated for the exit code.
-	passesFor = 2 * time.Minute
 	// sayEvery is how often the wait is mentioned without a terminal.
 	sayEvery = 10 * time.Second
 	// settleTime is how long an obstacle must stay before ktriage gives up. It outlasts the 15 seconds of a leader's Lease.
@@ -43,8 +41,8 @@ type watch struct {
 	trial    *trial
 	// wasHeld says that the last change has been watched for a late crash already.
 	wasHeld bool
-	// closingChecks are those of the look that gives the result.
-	closingChecks []*checks.Check
+	// unaffected has the checks for which the look that gives the result needs no new facts.
+	unaffected []*checks.Check
 
 	nextDiagnosis time.Time // a whole one
 	// obstacle is what has kept the proof from passing in each whole diagnosis since obstacleSince.
@@ -68,19 +66,19 @@ type scope int
 
 const (
 	ofProof scope = iota
-	// closing adds those that say what is left. It is also a second look, which catches a fault that returns at once,
+	// closing runs all checks, and so says what is left. It is also a second look, which catches a fault that returns at once,
 	// such as a webhook that a GitOps controller creates again.
 	closing
+	// whole takes no fact from an earlier look.
 	whole
 )
 
 func (l *Loop) newWatch(x proof.Proof, view run.DoctorOptions) *watch {
 	now := l.Console.Now()
-	w := &watch{Loop: l, proof: x, view: watchingView(view, x), repaired: now, nextDiagnosis: now.Add(diagnoseAfter), closingChecks: view.Checks}
-	if now.Sub(l.allChecked) < passesFor {
-		w.closingChecks = x.ChecksAfter(view.Checks, l.latest)
+	return &watch{
+		Loop: l, proof: x, view: watchingView(view, x), repaired: now, nextDiagnosis: now.Add(diagnoseAfter),
+		unaffected: x.UnaffectedChecks(view.Checks, l.latest),
 	}
-	return w
 }
 
 // prove watches the proof until it has passed, cannot pass, or the time is up. It looks at least once.
@@ -159,12 +157,12 @@ func (w *watch) look(ctx context.Context, s scope) proof.Result {
 	view := w.view
 	switch s {
 	case ofProof:
-		view.Checks = w.proof.Checks(view.Checks)
+		view.Checks, view.OnlyChecks = w.proof.Checks(view.Checks), true
 		view.Source.NoFollowUp = view.Source.NoFollowUp || !w.proof.ReadsLogs
 		view.Source.Logs = view.Source.Logs && w.proof.ReadsLogs
 		view.Node.SSH.On = view.Node.SSH.On && len(w.proof.Viewpoints) > 0
 	case closing:
-		view.Checks = w.closingChecks
+		view.Reuse.For = w.unaffected
 	}
 	rep, err := w.see(ctx, view)
 	if err != nil {
@@ -182,9 +180,7 @@ func (w *watch) look(ctx context.Context, s scope) proof.Result {
 		w.nextDiagnosis = w.Console.Now().Add(settleTime)
 	}
 	if s == whole || (s == closing && result.Verdict == proof.Fixed) {
-		if w.latest, w.isPartial = rep, len(view.Checks) < len(w.view.Checks); !w.isPartial {
-			w.allChecked = rep.StartedAt
-		}
+		w.latest = rep
 	} else {
 		result.Remaining = nil // a few checks do not show the cause
 	}

@@ -27,37 +27,21 @@ func (x Proof) ChecksBefore(all []*checks.Check, p report.Problem) []*checks.Che
 	return x.checksWith(all, more)
 }
 
-// ChecksAfter adds those that say what is left after the repair: the checks of all functions, of all trouble in the
-// report before it, and of what did not answer then. That is every check if this report has left some out, or has not seen the API.
-func (x Proof) ChecksAfter(all []*checks.Check, before *report.Report) []*checks.Check {
-	isAPIDown := func(f function.Status) bool {
-		return (f.Name == function.Read && f.State != function.Works) || (f.Name == function.Write && f.State == function.Fails)
-	}
-	if before.FinishedEarly || before.Scope != nil || slices.ContainsFunc(before.Functions, isAPIDown) {
-		return all
-	}
+// UnaffectedChecks returns the checks whose facts from before the repair are good enough to say what is left after it.
+// They are not those of the proof, of its problem, or of a function.
+func (x Proof) UnaffectedChecks(all []*checks.Check, before *report.Report) []*checks.Check {
 	var more []checks.ID
 	for _, p := range before.Problems {
-		more = append(more, checksOf(p)...)
-	}
-	for _, work := range before.Young {
-		more = append(more, work.Check)
-	}
-	for _, f := range before.Findings {
-		if f.Status == checks.Unknown && f.Gap != nil && slices.Contains(passingGaps, f.Gap.Reason) {
-			more = append(more, f.Check)
+		if p.ID == x.ID {
+			more = checksOf(p)
 		}
 	}
-	for _, c := range all {
-		if _, isOfFunction := function.Of(c.Observes); isOfFunction {
-			more = append(more, c.ID)
-		}
-	}
-	return x.checksWith(all, more)
+	affected := x.checksWith(all, more)
+	return slices.DeleteFunc(slices.Clone(all), func(c *checks.Check) bool {
+		_, isOfFunction := function.Of(c.Observes)
+		return isOfFunction || slices.Contains(affected, c)
+	})
 }
-
-// passingGaps are those that a repair may end.
-var passingGaps = []collectors.Reason{collectors.Unreachable, collectors.NoPath, collectors.Timeout, collectors.ServerError, collectors.Unauthorized}
 
 func checksOf(p report.Problem) []checks.ID {
 	ids := []checks.ID{p.Check}
