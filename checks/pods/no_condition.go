@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/collectors/pods"
 	"github.com/ktriage/ktriage/collectors/scheduler"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 )
@@ -64,7 +65,7 @@ const (
 	// aFew pods are fewer than any queue of a scheduler that works holds up for
 	// that long.
 	aFew = 100
-	// customFor is how long a scheduler of somebody's own may take.
+	// customFor is how long another scheduler may take, if it renews a Lease. It may hold pods in a queue of its own.
 	customFor = 2 * time.Minute
 )
 
@@ -98,18 +99,22 @@ func noCondition(p *checks.Pass) {
 		if slices.Contains(w.profiles, g.Key) {
 			ignored(p, g, w)
 		} else {
-			n := overdue(g, g.Past2m)
+			lock, isAlive := lockOf(p, g.Key)
+			n, wait := overdue(g, g.Past30s), ignoredFor
+			if isAlive || g.Count >= aFew {
+				n, wait = overdue(g, g.Past2m), customFor
+			}
 			t := collectors.Target{Component: collectors.Pods, Name: g.Key}
 			v := p.Warn(t, "%s had no scheduling attempt%s from the custom scheduler %s (spec.schedulerName)",
-				have(n, g.Example), within(g), g.Key).About(severalPods).Note(checks.NoteReason, "%s", lockOf(p, g.Key)).
-				SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(customFor), "project default").
-				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").With(pending.ExamplePod, g.Example).
+				have(n, g.Example), within(g), g.Key).About(severalPods).Note(checks.NoteReason, "%s", lock).
+				SawAmount(pods.Pending, "waits", checks.SpanOf(g.Oldest), checks.SpanOf(wait), "project default").
+				Number("pods", float64(n)).Mark("custom-scheduler").On(condition.Workload, "").With(pending.ExamplePod, g.Example).With(addon.Scheduler, g.Key).
 				Remedy(checks.Remedy{
 					Title:   "check that the custom scheduler runs and has a lease of its own; leaderElection.resourceName defaults to kube-scheduler",
 					Command: "kubectl get deployments -A | grep -i scheduler; kubectl -n kube-system get leases",
 					Risk:    checks.ReadOnly,
 				})
-			waitersOf(g).Cover(graceOf(g, customFor).Apply(v))
+			waitersOf(g).Cover(graceOf(g, wait).Apply(v))
 		}
 	}
 	if len(groups) == 0 {
@@ -119,23 +124,23 @@ func noCondition(p *checks.Pass) {
 	}
 }
 
-// lockOf says what the leases tell of a scheduler of somebody's own. One that
-// was told to elect by the lock of kube-scheduler waits for it for ever.
-func lockOf(p *checks.Pass, name string) string {
+// lockOf says what the Leases tell of another scheduler, and whether it may be alive for all that they show.
+// One that was told to use the Lease of kube-scheduler waits for it for ever.
+func lockOf(p *checks.Pass, name string) (_ string, mayBeAlive bool) {
 	h, gap := checks.One(p, leases.Leases)
 	if gap != nil {
-		return ""
+		return "", true
 	}
 	for _, l := range h.Leases {
 		if !strings.Contains(l.Name, name) {
 			continue
 		}
 		if l.Fresh(h.At) {
-			return fmt.Sprintf("%s holds the lease %s but does not schedule the pods", l.Host(), l.ID())
+			return fmt.Sprintf("%s holds the lease %s but does not schedule the pods", l.Host(), l.ID()), true
 		}
-		return fmt.Sprintf("lease %s has no active holder", l.ID())
+		return fmt.Sprintf("lease %s has no active holder", l.ID()), false
 	}
-	return "scheduler " + name + " has no lease, so it is down, runs without leader election, or waits for another scheduler's lock"
+	return "scheduler " + name + " has no lease, so it is down, runs without leader election, or waits for another scheduler's lock", false
 }
 
 // ignored reports pods that kube-scheduler should have looked at.

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/internal/autoscaler"
@@ -166,6 +169,9 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 		v.With(condition.Resource, "persistentvolumeclaims")
 	}
 	v.With(pending.ExamplePod, head.Example).With(healthy.Affected, unschedulableWorkloads(p, groups)...)
+	if device := missingDevice(p, head); device != "" {
+		v.With(addon.Device, device)
+	}
 	if waitsForPodLimit(head) {
 		v.With(setup.Reached, string(setup.PodsPerNode))
 	}
@@ -182,6 +188,19 @@ func reportUnschedulable(p *checks.Pass, target collectors.Target, groups []pods
 		v.SawAmount(pods.Pending, g.Key, checks.CountOf(g.Count).As("%s", checks.Count(g.Count, "pod")), checks.NoLimit, "")
 	}
 	return v
+}
+
+// missingDevice returns the extended resource that the scheduler finds too little of, if no node has any. Otherwise it returns "".
+func missingDevice(p *checks.Pass, g pods.Group) string {
+	world, gap := checks.One(p, placement.Seen)
+	for _, names := range interpret.InsufficientResource.FindAll(exampleOf(p, g).Raw) {
+		name := corev1.ResourceName(names["resource"])
+		hasSome := func(n *corev1.Node) bool { return !n.Status.Allocatable.Name(name, resource.DecimalSI).IsZero() }
+		if gap == nil && strings.Contains(string(name), "/") && !slices.ContainsFunc(world.Nodes, hasSome) {
+			return string(name)
+		}
+	}
+	return ""
 }
 
 // withoutPluginStatus drops the bare "not found" that a PostFilter plugin appends to the scheduler's message when it has

@@ -192,6 +192,9 @@ func mentions(x drift.Drift) (words [][]string) {
 	for part := range strings.SplitSeq(strings.Trim(x.Present.Text, "[]"), ",") {
 		if _, address, isURL := strings.Cut(part, "://"); isURL {
 			part = address
+			if host, _, hasPath := strings.Cut(address, "/"); hasPath && x.Edit == setup.Altered && !strings.Contains(x.Good.Text, host) {
+				all = append(all, host) // the error of a connection has no path
+			}
 		}
 		if len(part) >= distinctive && !setup.HasWord(x.Good.Text, part) && x.Aspect != drift.MountPaths && x.Edit != setup.Custom && !commonplace(x, part) {
 			all = append(all, part)

@@ -4,6 +4,8 @@ import (
 	_ "embed"
 	"strings"
 
+	batchv1 "k8s.io/api/batch/v1"
+
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
@@ -43,8 +45,27 @@ var TerminatingPods = &checks.Check{
 }
 
 func blameFinalizer(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
-	if h.Finalizer != "" {
-		namespace, _, _ := strings.Cut(h.Example, "/")
-		v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer).OnlyRemedy(finalizer.Repairs(finalizer.Running(p), namespace, h.Finalizer)...)
+	if h.Finalizer == "" {
+		return
 	}
+	v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer)
+	if h.Finalizer == batchv1.JobTrackingFinalizer { // a stopped pod has nothing else to wait for
+		v.On(condition.Controllers, "").With(condition.Queue, "job").OnlyRemedy(tryRemoval, allowRemoval)
+		return
+	}
+	namespace, _, _ := strings.Cut(h.Example, "/")
+	v.OnlyRemedy(finalizer.Repairs(finalizer.Running(p), namespace, h.Finalizer)...)
 }
+
+var (
+	tryRemoval = checks.Remedy{
+		Title:   "ask the API server whether it refuses the finalizer's removal, without changing the pod",
+		Command: `kubectl -n {ns} patch pod {obj} --dry-run=server --type=merge -p '{"metadata":{"finalizers":null}}'`,
+		Risk:    checks.ReadOnly,
+	}
+	allowRemoval = checks.Remedy{
+		Title: "limit the admission webhook or policy that refuses or changes that update to the operation CREATE",
+		If:    "the API server refuses the removal",
+		Risk:  checks.Disruptive,
+	}
+)

@@ -2,9 +2,11 @@ package controllers
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -19,6 +21,10 @@ const goneBy = 5 * time.Minute
 // finalizedBy is how long the controller of a finalizer may take for a pod that has stopped (heuristic).
 const finalizedBy = time.Minute
 
+// longQueue is how many pods may keep a controller busy for longer than routineHold, at its default rate of 20 requests a second
+// beside its other work (heuristic).
+const longQueue = 100
+
 // Deleted are the pods that were deleted and stay.
 var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after their grace period", "Pod", "",
 	[]collectors.Any{cluster.NodeSummary},
@@ -32,6 +38,9 @@ var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after the
 			case len(o.Finalizers) > 0 && late > finalizedBy && hasStopped(o) && blocksReplacement(o):
 				h := l.hold(o, blockedByFinalizer(o)+", so its replacement is not created", late)
 				h.Bad, h.Finalizer, h.Missing = true, strings.Clone(o.Finalizers[0]), h.Count
+			case late > routineHold && hasStopped(o) && slices.Equal(o.Finalizers, []string{batchv1.JobTrackingFinalizer}):
+				h := l.hold(o, blockedByFinalizer(o)+", which the Job controller has not removed", late)
+				h.Bad, h.Finalizer = h.Count < longQueue, batchv1.JobTrackingFinalizer
 			case len(o.Finalizers) > 0 && !mayStillRun(o, allReady):
 				l.holdDeleted(o, now)
 			case o.Spec.NodeName == "":

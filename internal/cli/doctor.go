@@ -197,10 +197,10 @@ func workloadAndFiles(args []string) (w workload.Ref, files []string, _ error) {
 		case isInput(arg) || looksLikeFile(arg) || (!isWorkload && !looksLikeObject(arg)):
 			files = append(files, arg)
 		case !isWorkload:
-			return w, nil, usererr.Hint(usererr.Usagef("%s is neither a file nor an object that doctor takes (deploy, sts, ds, job, pod, node, svc or pvc)", arg),
+			return w, nil, usererr.Hint(usererr.Usagef("%s is neither a file nor an object that ktriage takes (deploy, sts, ds, job, pod, node, svc or pvc)", arg),
 				"without it, ktriage doctor checks the whole cluster")
 		case w.Name != "":
-			return w, nil, usererr.Usagef("doctor takes one workload, got %s and %s", w, ref)
+			return w, nil, usererr.Usagef("ktriage takes one workload, got %s and %s", w, ref)
 		default:
 			w = ref
 		}

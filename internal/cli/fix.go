@@ -16,12 +16,13 @@ import (
 func (a *app) fix() *cobra.Command {
 	var f fixFlags
 	cmd := &cobra.Command{
-		Use:   "fix [FILE...]",
+		Use:   "fix [KIND/NAME] [FILE...]",
 		Short: "Repair a problem and say whether it is gone, or run a recipe",
 		Long: `On a terminal, diagnose the cluster, show the first problem and its plan, ask,
 apply it and test the work that had stopped. It ends with "fixed", "improved",
 "not fixed" or "cannot tell", and offers the next problem. Without a terminal,
-with --yes or with files, it only lists the steps of each problem.
+with --yes or with files, it only lists the steps of each problem. KIND/NAME
+selects the problems of one object, as it does for doctor.
 
 --problem does the same for one problem of a report, by the ID of the problem or
 of its plan. With --yes, it applies only the plan that the report described,
@@ -38,10 +39,14 @@ Exit codes: 0 fixed, done or nothing to do, 2 a critical problem is left,
 3 cannot tell, 4 refused with nothing changed, 5 not fixed, only improved or
 stopped partway, 64 usage error.`,
 		Example: `  ktriage fix
+  ktriage fix deploy/web -n shop
   ktriage fix --problem 1c0ffee5-4f2a9c-9e1b7a03c4d2
   ktriage fix etcd-defrag
   ktriage fix etcd-defrag --yes --max-stall 10s --min-interval 20h`,
-		Args: func(cmd *cobra.Command, args []string) error {
+		Args: func(cmd *cobra.Command, args []string) (err error) {
+			if f.workload, args, err = workloadAndFiles(args); err != nil {
+				return err
+			}
 			// With --yes, the argument is a mistyped recipe, and a mere list must not pass for its success.
 			if len(args) > 0 && (f.Yes || slices.ContainsFunc(args, isNoInput)) {
 				return noSuchRecipe(args)

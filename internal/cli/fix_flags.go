@@ -8,6 +8,7 @@ import (
 
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/fix"
+	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -17,6 +18,7 @@ type fixFlags struct {
 	editFlags
 	recipe          edit.RecipeOptions // see addLimits
 	problem, resume string
+	workload        workload.Ref
 	again           bool
 	form            form
 	wait            time.Duration
@@ -74,6 +76,8 @@ func (f *fixFlags) checkDialogue(cmd *cobra.Command) error {
 		return usererr.Usagef("--%s needs the name of a recipe; a problem's plan does not take it", name)
 	case namesID && (f.problem == "") == (f.resume == ""):
 		return usererr.Usagef("expected one ID, for either --problem or --resume")
+	case namesID && f.workload.Name != "":
+		return usererr.Usagef("%s cannot be used with --problem or --resume", f.workload)
 	case len(f.source.From) > 0:
 		return usererr.Usagef("--problem and --resume need a live cluster, not files")
 	case f.wait < 0:
@@ -136,6 +140,12 @@ func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
 		RecallOnly:   true,
 		AppliesPlans: true,
 		Passes:       func(run.Outcome) bool { return true },
+	}
+	if d.Workload = f.workload; d.Workload.Name != "" && d.Node.Only {
+		return d, usererr.Usagef("%s cannot be used with --node", d.Workload)
+	}
+	if d.Workload.Name != "" && d.Workload.Kind != workload.Node {
+		d.Workload.Namespace = source.Kube.Overrides.Context.Namespace
 	}
 	if dir, err := fix.ObjectJournal(a.Env, f.StateDirectory); err == nil {
 		d.Journal = dir

@@ -17,6 +17,9 @@ var nodeWideFaults = map[c.Flag]function.Function{
 	impact.NoSandboxes: function.StartPods, impact.PodsCutOff: function.Services, impact.NoServiceProxy: function.Services,
 }
 
+// lostKubelets are the conditions in which a node starts no pod, although it may still be listed as Ready.
+var lostKubelets = []c.Kind{c.KubeletDown, c.NodeNotRegistered}
+
 // retriedWithin is how recent a message must be to show that a node still fails (heuristic). The kubelet retries a sandbox
 // several times a minute.
 const retriedWithin = 2 * time.Minute
@@ -29,7 +32,8 @@ func stopOnAllNodes(findings []*checks.Finding, nodes cluster.Nodes, now time.Ti
 		for _, sign := range findings {
 			o := sign.Observation
 			isPresent := sign.Status.Bad() && !o.Over() && (!o.Logged || now.Sub(o.Course.Last) < retriedWithin)
-			if !sign.Has(mark) || !isPresent {
+			isNodeWide := sign.Has(mark) || (f == function.StartPods && slices.Contains(lostKubelets, o.Kind))
+			if !isNodeWide || !isPresent {
 				continue
 			}
 			if _, node := diagnose.Locate(*sign); node != "" {

@@ -39,3 +39,12 @@ func TestAFaultOnEverySchedulableNodeIsCritical(t *testing.T) {
 		}
 	}
 }
+
+func TestALostKubeletIsCriticalIfNoOtherNodeTakesPods(t *testing.T) {
+	for count, want := range map[int]checks.Status{1: checks.Critical, 3: checks.Warning} {
+		f := completed(measured("register", collectors.Nodes, "cp-1", c.NodeNotRegistered).On(c.Kubelet, "cp-1"))[0]
+		if stopOnAllNodes([]*checks.Finding{&f}, cluster.Nodes{Count: count, ControlPlane: []string{"cp-1"}}, time.Time{}); f.Status != want {
+			t.Errorf("with %d nodes: got %s, want %s", count, f.Status, want)
+		}
+	}
+}

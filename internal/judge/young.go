@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
@@ -39,11 +40,17 @@ func changeBefore(work checks.Finding, all []checks.Finding, now time.Time) *che
 	for i := range all {
 		s, ok := setup.SuspectOf(all[i])
 		isRecent := ok && !s.Original && s.Edit != setup.Custom && drift.JustBefore.Includes(s.At, now)
-		if isRecent && slices.ContainsFunc(s.Serves, func(failure c.Kind) bool { return dependsOn(work, failure) }) {
+		if isRecent && slices.ContainsFunc(s.Serves, func(failure c.Kind) bool { return dependsOn(work, failure) }) && !isOfOtherActor(all[i], work) {
 			return &all[i]
 		}
 	}
 	return nil
+}
+
+// isOfOtherActor reports whether a change is one of kube-scheduler, while the work waits for another scheduler.
+func isOfOtherActor(change, work checks.Finding) bool {
+	programs, _ := diagnose.Locate(change)
+	return len(work.Values(addon.Scheduler)) > 0 && slices.Contains(programs, c.Scheduler)
 }
 
 // dependsOn reports whether work belongs to the function with a failure, or to one that needs it.

@@ -18,6 +18,10 @@ const (
 	Deployment condition.Key = "add-on-deployment"
 	// Provisioner is the provisioner that a claim waits for.
 	Provisioner condition.Key = "provisioner"
+	// Scheduler is the schedulerName of pods that wait for another scheduler than kube-scheduler.
+	Scheduler condition.Key = "custom-scheduler"
+	// Device is the extended resource that pods wait for, and that no node has.
+	Device condition.Key = "missing-device"
 	// Gate is each scheduling gate that pods wait for.
 	Gate condition.Key = "scheduling-gate"
 	// NetworkAgent is each part of a name by which the DaemonSet of a CNI configuration's plugin is known.

@@ -45,7 +45,7 @@ func Build(at command.Place, r checks.Remedy) (Step, bool) {
 	if !isTemplate {
 		s.Action = r.Action
 	}
-	if s.Place, ok = offWorkers(at, r, line, placeOf(at, r, line)); !ok || needsProvider(at, r, line, s.Place) {
+	if s.Place, ok = placeByRole(at, r, line); !ok || needsProvider(at, r, line, s.Place) {
 		return Step{}, false
 	}
 	if r.Where == effect.Described && s.Place.Kind == effect.Node {

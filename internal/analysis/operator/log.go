@@ -119,6 +119,9 @@ func (l Lead) readLog(lines []stamped, p *Pod, now time.Time) *Log {
 	if onset := l.Since.Add(-interpret.ExitWindow); !l.Since.IsZero() && onset.Before(since) {
 		since = onset
 	}
+	if l.Role == DevicePlugin { // it says at its start why it has found no device, and then waits
+		since = time.Time{}
+	}
 	if p.State == Crashing && len(lines) > 0 {
 		since = lines[len(lines)-1].at.Add(-beforeExit)
 	}

@@ -1,4 +1,5 @@
-// Package operator examines a controller that runs as a pod: an operator, a webhook's backend or an aggregated API server.
+// Package operator examines a controller that runs as a pod: an operator, a webhook's backend, an aggregated API server,
+// a second scheduler or a device plugin.
 //
 // A [Lead] says what a finding knows about the controller. [Fact] follows it to the workload, to one of its pods, and to the
 // log and the resource usage of one container. No check needs these facts, so they add nothing to ktriage's RBAC role.
@@ -12,7 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 )
 
-// A Lead identifies a controller by its Service, its Lease or its Deployment.
+// A Lead identifies a controller by its Service, its Lease, its Deployment or its role.
 type Lead struct {
 	Namespace string // in which to look for the workload
 	Selector  string // of its Service
@@ -28,11 +29,14 @@ type Lead struct {
 	Acquired time.Time
 	// Since is when the failure began, if that is known.
 	Since time.Time
+	// Role and Name are set instead of the other fields, for a program that may run in any namespace.
+	Role Role
+	Name string
 }
 
 // ID is the same for leads that need the same requests.
 func (l Lead) ID() string {
-	return fmt.Sprintf("%s/%s/%s/%s%s", l.Namespace, l.Selector, l.Lease, l.Holder, l.Deployment)
+	return fmt.Sprintf("%s/%s/%s/%s%s%s%s", l.Namespace, l.Selector, l.Lease, l.Holder, l.Deployment, l.Role, l.Name)
 }
 
 // An Examination is what could be read about a controller.

@@ -40,6 +40,7 @@ type Workload struct {
 	selector   string
 	template   labels.Set
 	containers []string // the names in its template
+	images     []string // of those containers
 }
 
 // IsInjected reports whether a container of its pods is known to be missing from its template, as a service mesh's proxy is.
@@ -53,6 +54,9 @@ func workloadFact(lead Lead) *collectors.Fact[Workload] {
 		ID:      "operator.workload " + lead.ID(),
 		Targets: collectors.Single(everything),
 		Ask: func(*collectors.Snapshot, collectors.Target) (requests []collectors.Request) {
+			if lead.Role != "" {
+				return lead.Role.requests()
+			}
 			for _, resource := range []string{"deployments", "statefulsets", "daemonsets"} {
 				requests = append(requests, collectors.ListOf("/apis/apps/v1/namespaces/"+url.PathEscape(lead.Namespace)+"/"+resource))
 			}
@@ -65,7 +69,7 @@ func workloadFact(lead Lead) *collectors.Fact[Workload] {
 			found := map[condition.Ref]Workload{}
 			return collectors.Folder[Workload]{
 				Add: func(_ int, o objects.Object) {
-					if w, ok := workloadOf(o); ok {
+					if w, ok := workloadOf(o); ok && (lead.Role == "" || lead.plays(w) > 0) {
 						found[w.Ref] = w
 					}
 				},
@@ -106,7 +110,7 @@ func workloadOf(object objects.Object) (w Workload, ok bool) {
 		w.template[strings.Clone(k)] = strings.Clone(v)
 	}
 	for _, c := range template.Spec.Containers {
-		w.containers = append(w.containers, strings.Clone(c.Name))
+		w.containers, w.images = append(w.containers, strings.Clone(c.Name)), append(w.images, strings.Clone(c.Image))
 	}
 	return w, true
 }
@@ -143,6 +147,9 @@ func (l Lead) choose(found map[condition.Ref]Workload) Workload {
 
 // identifies is positive for a workload whose pods the Service selects, or whose pod held the Lease. The best match has the highest score.
 func (l Lead) identifies(w Workload) int {
+	if l.Role != "" {
+		return l.plays(w)
+	}
 	if w.Kind == Deployment && w.Name == l.Deployment {
 		return 1
 	}

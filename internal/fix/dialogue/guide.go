@@ -28,6 +28,7 @@ type tour struct {
 }
 
 // Guide takes a person through the problems, the first one first, for as long as they want to go on.
+// If the view has a workload, it begins with the problems of that workload.
 // Its verdict is that of the last plan, unless an earlier one has left a problem that is still there.
 func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 	t := tour{passed: map[string]bool{}}
@@ -37,6 +38,9 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 		return "", err
 	}
 	l.offerResume(ctx, &t)
+	if t.verdict == "" && l.hasOnlyOldProblems() && !l.chooseOldProblem(ctx) {
+		return "", txn.ErrNotConfirmed
+	}
 	var shown report.Problem // before the view was widened
 	for isFirst := t.verdict == ""; ctx.Err() == nil; {
 		p, found := l.nextProblem(t)

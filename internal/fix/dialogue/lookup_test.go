@@ -226,3 +226,34 @@ func TestTheRatesThatAreLeftAreThoseOfTheDiagnosis(t *testing.T) {
 		}
 	}
 }
+
+func TestOldProblemsAreOfferedOnlyOnRequest(t *testing.T) {
+	warning := func(id string) fault {
+		f := deletion(id)
+		f.status = checks.Warning
+		return f
+	}
+	knownFor := func(c *cluster, age time.Duration, answers ...string) session {
+		s := c.session(t, true, answers...)
+		s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+			rep, err := c.diagnose(ctx, view)
+			for i := range rep.Problems {
+				rep.Problems[i].KnownSince = c.now.Add(-age)
+			}
+			return rep, err
+		}
+		return s
+	}
+	c := newCluster(t, warning("aa"), warning("bb"))
+	s := knownFor(c, time.Hour, "")
+	s.expect("", true, "No new problem", "fault aa", "1h ago", "fault bb", "Which?")(s.Guide(t.Context()))
+	c.wantApplied(t)
+
+	s = knownFor(c, time.Hour, "2", "y", "n")
+	s.expect(proof.Fixed, false, "Which?", "FIXED")(s.Guide(t.Context()))
+	c.wantApplied(t, "object bb/1 --delete")
+
+	c = newCluster(t, warning("aa"))
+	s = knownFor(c, time.Minute, "y")
+	s.expect(proof.Fixed, false, "fault aa", "FIXED")(s.Guide(t.Context()))
+}

@@ -138,15 +138,21 @@ func (l *Loop) choose(ctx context.Context, repairs []report.Repair) (report.Repa
 		return repairs[0], true
 	}
 	l.draw(func(s *layout.Screen) { fixview.Choices(s, repairs, !l.Interactive) })
-	var numbers []string
-	for i := range repairs {
-		numbers = append(numbers, strconv.Itoa(i+1))
-	}
-	i := slices.Index(numbers, l.Console.Prompt(ctx, "Which? ["+strings.Join(numbers, "/")+"/N]"))
-	if i < 0 {
+	i, isChosen := l.askWhich(ctx, len(repairs))
+	if !isChosen {
 		return report.Repair{}, false
 	}
 	return repairs[i], true
+}
+
+// askWhich asks for one of some numbered items, and returns its index.
+func (l *Loop) askWhich(ctx context.Context, count int) (_ int, isChosen bool) {
+	var numbers []string
+	for i := range count {
+		numbers = append(numbers, strconv.Itoa(i+1))
+	}
+	i := slices.Index(numbers, l.Console.Prompt(ctx, "Which? ["+strings.Join(numbers, "/")+"/N]"))
+	return i, i >= 0
 }
 
 // HasCriticalProblem reports whether the latest diagnosis has one.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 )
@@ -31,7 +32,7 @@ func (l *Loop) isOver(p report.Problem) bool {
 // or take the burst of work after the repair for one. So the rates are those of the report before the repair, unless the
 // look has seen them end. Only a critical rate, which decides the exit code, is worth a diagnosis with a whole window.
 func (l *Loop) succeed(ctx context.Context, s success) {
-	l.success = &s
+	l.success, l.View.Workload = &s, workload.Ref{}
 	earlier, later := otherRates(s.before, s.proof), otherRates(l.latest, s.proof)
 	isCritical := func(p report.Problem) bool { return p.Status == checks.Critical }
 	if l.View.Source.Probe.On || slices.ContainsFunc(slices.Concat(earlier, later), isCritical) {

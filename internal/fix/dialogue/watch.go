@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/function"
+	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
@@ -144,6 +145,7 @@ func watchingView(view run.DoctorOptions, x proof.Proof) run.DoctorOptions {
 	case !view.Source.WindowSet:
 		view.Source.Window = rateWindow
 	}
+	view.Workload = workload.Ref{} // a repair may be refuted anywhere in the cluster
 	view.Source.WindowSet = true
 	view.Source.WindowGrowsFor = x.Tests
 	view.Source.Logs = view.Source.Logs || (x.ReadsLogs && !view.Source.NoFollowUp)

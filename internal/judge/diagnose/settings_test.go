@@ -13,30 +13,31 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		justNow  = " #from=9900"
 		lastWeek = " #from=-600000"
 
-		noLogs    = "seen:reach-kubelets nodes/cp-1@cp-1 critical"
-		key       = ofAPI + "setting=--key serves=reach-kubelets-fails setting-edit=removed setting-needed"
-		types     = ofAPI + "setting=--types serves=reach-kubelets-fails"
-		apiDown   = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
-		etcdDown  = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
-		noLeader  = "host-etcd-no-leader /etcd@cp-1 role=etcd critical #from=9920"
-		etcdFile  = change + "component=etcd setting=/etcd.yaml setting-edit=touched"
-		noCNI     = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
-		cniFile   = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
-		noEtcd    = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
-		noRoom    = "scheduler-unschedulable-pods pods owner=kube-system/coredns #from=9930"
-		reserved  = change + "component=kubelet setting=kubeReserved serves=start-pods-fails setting-edit=added"
-		maxPods   = change + "component=kubelet setting=maxPods serves=start-pods-fails setting-limit=pods-per-node"
-		full      = "scheduler-unschedulable-pods pods owner=shop/web limit-reached=pods-per-node #from=9930"
-		noStart   = "seen:start-pods nodes/cp-1@cp-1 critical"
-		noSandbox = "log:sandbox-failing nodes/cp-1@cp-1 role=kubelet says=suggests #from=9930"
-		ofRuntime = change + "component=container-runtime "
-		noBackend = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
-		noLease   = "lease-expired /kube-system/kube-controller-manager critical core"
-		busy      = "; host-cpu-busy /cp-1@cp-1"
-		noAPI     = "log:api-removed controllers/cp-1@cp-1 role=kube-controller-manager says=suspect #from=9930"
-		lostLease = "log:lease-lost controllers/cp-1@cp-1 role=kube-controller-manager #from=9930"
-		denied    = "log:rbac-denied role=kube-controller-manager says=cause"
-		role      = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
+		noLogs     = "seen:reach-kubelets nodes/cp-1@cp-1 critical"
+		key        = ofAPI + "setting=--key serves=reach-kubelets-fails setting-edit=removed setting-needed"
+		types      = ofAPI + "setting=--types serves=reach-kubelets-fails"
+		apiDown    = "host-component-down /kube-apiserver@cp-1 role=kube-apiserver critical #from=9920"
+		etcdDown   = "host-component-down /etcd@cp-1 role=etcd critical #from=9920"
+		noLeader   = "host-etcd-no-leader /etcd@cp-1 role=etcd critical #from=9920"
+		etcdFile   = change + "component=etcd setting=/etcd.yaml setting-edit=touched"
+		noCNI      = "log:cni-not-ready nodes/cp-1@cp-1 role=kubelet says=cause critical"
+		cniFile    = "; host-pod-network /cni@cp-1 info is=config-changed component=container-runtime setting=/cni serves=start-pods-fails mentioned-as=CNI"
+		noEtcd     = "log:etcd-unreachable apiserver/cp-1@cp-1 role=kube-apiserver says=suggests #from=9930"
+		noProvider = "log:auth-provider-failing apiserver/cp-1@cp-1 role=kube-apiserver says=suggests refused #from=9930"
+		noRoom     = "scheduler-unschedulable-pods pods owner=kube-system/coredns #from=9930"
+		reserved   = change + "component=kubelet setting=kubeReserved serves=start-pods-fails setting-edit=added"
+		maxPods    = change + "component=kubelet setting=maxPods serves=start-pods-fails setting-limit=pods-per-node"
+		full       = "scheduler-unschedulable-pods pods owner=shop/web limit-reached=pods-per-node #from=9930"
+		noStart    = "seen:start-pods nodes/cp-1@cp-1 critical"
+		noSandbox  = "log:sandbox-failing nodes/cp-1@cp-1 role=kubelet says=suggests #from=9930"
+		ofRuntime  = change + "component=container-runtime "
+		noBackend  = "ha-route-failing /load-balancer critical is=load-balancer-failing failure"
+		noLease    = "lease-expired /kube-system/kube-controller-manager critical core"
+		busy       = "; host-cpu-busy /cp-1@cp-1"
+		noAPI      = "log:api-removed controllers/cp-1@cp-1 role=kube-controller-manager says=suspect #from=9930"
+		lostLease  = "log:lease-lost controllers/cp-1@cp-1 role=kube-controller-manager #from=9930"
+		denied     = "log:rbac-denied role=kube-controller-manager says=cause"
+		role       = "; ha-flag-drift /role info is=config-changed serves=reconcile-fails setting="
 	)
 	for _, tt := range []struct{ name, findings, says, want string }{
 		{"a server's setting that serves reads", noAPI + ofAPI + "setting=--runtime-config serves=reads-fail setting-edit=added" + justNow, "", "--runtime-config likely"},
@@ -109,6 +110,8 @@ func TestWhichSettingExplainsAFailure(t *testing.T) {
 		{"not a known setting of another function", apiDown + ofAPI + "setting=--oidc-issuer-url serves=authenticate-fails" + justNow, "", "- likely"},
 		{"unless the error names it", apiDown + ofAPI + "setting=--oidc-issuer-url mentioned-as=login" + justNow, "login is no URL", "--oidc-issuer-url confirmed"},
 		{"not one that the program has accepted before it fails to connect", noEtcd + ofAPI + "setting=--feature-gates serves=reads-fail" + justNow, "", "- symptom"},
+		{"nor one without an address, if a backend refuses connections", noProvider + ofAPI + "setting=--oidc-client-id serves=authenticate-fails" + justNow, "", "- likely"},
+		{"but a file that may have that address", noProvider + ofAPI + "setting=--authentication-config serves=authenticate-fails" + justNow, "", "--authentication-config likely"},
 		{"the later edit of a file", noLogs + types + " setting-edit=added" + justNow + ofAPI + "setting=--other serves=reach-kubelets-fails #from=9800", "", "--types likely 1"},
 		{"an old minor fault does not explain a crash", etcdDown + "; host-endpoint-wrong /p@cp-1 is=config-changed component=etcd setting=readinessProbe" + lastWeek, "", "- likely readinessProbe confirmed"},
 		{"a deleted rule that the error names", denied + role + "a mentioned-as=alice" + role + "b mentioned-as=bob", "user bob is forbidden", "b confirmed"},

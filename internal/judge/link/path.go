@@ -115,7 +115,7 @@ func isInnocent(x *pair) bool {
 		return false
 	}
 	triesToConnect := rootIsLogged(x) && causeIs(c.APIUnreachable, c.EtcdUnreachable)(x)
-	if isLocated(x) && triesToConnect { // so the program has accepted its settings
+	if isLocated(x) && (triesToConnect || (rootHasNoConnection(x) && !mayBringAddress(x))) { // so the program has accepted its settings
 		return true
 	}
 	_, isAnswer := answeredBy[x.failure.Condition]
@@ -125,6 +125,13 @@ func isInnocent(x *pair) bool {
 		return false
 	}
 	return !isUpstream(x) || x.hasWorkedSince()
+}
+
+// mayBringAddress holds for a setting that can make a program connect to an address which the setting does not show:
+// a configuration file, an admission plugin, a mode or a feature gate. A client ID, for example, cannot.
+func mayBringAddress(x *pair) bool {
+	isSwitch := func(word string) bool { return strings.Contains(x.drift.Setting, word) }
+	return isTouched(x) || !strings.HasPrefix(x.drift.Setting, "--") || slices.ContainsFunc([]string{"config", "plugins", "mode", "gates"}, isSwitch)
 }
 
 // hasWorkedSince reports whether every function that the setting serves was seen to work after the change.

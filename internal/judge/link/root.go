@@ -80,6 +80,11 @@ func rootIsFailingComponent(x *pair) bool {
 
 func rootIsClientFault(x *pair) bool { return slices.Contains(clientFaults, x.failure.Condition) }
 
+// rootHasNoConnection holds for a program's message that an address refuses or ignores it.
+func rootHasNoConnection(x *pair) bool {
+	return rootIsLogged(x) && slices.ContainsFunc([]c.Flag{c.Refused, c.DialTimeout, c.NoRoute}, x.failure.Root.Has)
+}
+
 // rootLacksPeers holds for an etcd member whose peers accept no connections.
 func rootLacksPeers(x *pair) bool {
 	o := x.failure.Root.Observation

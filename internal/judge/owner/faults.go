@@ -19,6 +19,7 @@ type fault struct {
 	kind    c.Kind // of the error in its log, if that is RBACDenied or APIRemoved
 	certain bool   // it explains the finding by itself
 	passing bool   // a rollout has it for a moment
+	recurs  bool   // it is an error that the controller keeps logging while its work waits
 	defect  Defect
 	denial  operator.Denial // of the defect LacksPermission
 }
@@ -175,6 +176,8 @@ func (x examined) isStuck() (fault, bool) {
 		return fault{cause: "is Ready but does not answer, even after a restart"}, true
 	case x.duty == serving && x.isSilent:
 		return fault{cause: "is Ready but does not answer", defect: Hangs}, true
+	case x.duty.isOfRole() && e != nil && persists(*e):
+		f = fault{cause: "keeps logging an error", recurs: true}
 	case x.duty != renewing:
 		return f, false
 	case p.IsHolder && e == nil:

@@ -12,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/identity"
 	"github.com/ktriage/ktriage/internal/analysis/operator"
+	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/judge/revise"
@@ -42,6 +43,9 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 			adoptWorkload(findings, f, x.Workload.Ref)
 			x.deferToNodes(findings, f, cause)
 			f.Revise().Attach(x.as(x.roleAsCause(), cause))
+		case t.duty.isOfRole():
+			x.describe(f, cause)
+			f.Revise().Attach(x.as(Unexplained, fault{}))
 		case t.duty.isAwaited(): // the finding has its own reason
 		case f.Status.Bad() && !x.Workload.Guessed && t.duty != finalizing:
 			x.describe(f, cause)
@@ -89,7 +93,9 @@ func (x examined) explains(f fault) bool {
 }
 
 // stopsWork reports whether a fault keeps the controller from working, and will not pass by itself.
-func (x examined) stopsWork(f fault) bool { return !f.passing && (x.isDown() || f.kind != "") }
+func (x examined) stopsWork(f fault) bool {
+	return !f.passing && (x.isDown() || f.kind != "" || f.recurs)
+}
 
 func (x examined) isDown() bool { return x.Ready == 0 || x.Pod.State == operator.Crashing }
 
@@ -160,6 +166,10 @@ func (x examined) consequence() string {
 		return fmt.Sprintf("provisioner %s creates no volumes", cmp.Or(x.finding.Values(addon.Provisioner)...))
 	case x.duty == ungating:
 		return "nothing removes the scheduling gate " + cmp.Or(x.finding.Values(addon.Gate)...)
+	case x.duty == scheduling:
+		return fmt.Sprintf("pod %s has had no scheduling attempt", cmp.Or(x.finding.Values(pending.ExamplePod)...))
+	case x.duty == advertising:
+		return fmt.Sprintf("no node has %s for pod %s", cmp.Or(x.finding.Values(addon.Device)...), cmp.Or(x.finding.Values(pending.ExamplePod)...))
 	case x.duty != serving:
 		return fmt.Sprintf("nothing renews %s", of)
 	case kind == c.WebhookSlow:
@@ -174,9 +184,16 @@ func (x examined) consequence() string {
 
 // describe adds what was seen of a workload that does not explain the finding. The fault may be zero.
 func (x examined) describe(f *checks.Finding, cause fault) {
-	v := f.Revise().Note(checks.NoteReason, "the backend is %s, which %s", x.Workload.Ref, x.state())
+	actor, e := "the backend", x.Log.Repeated()
+	switch x.duty {
+	case scheduling:
+		actor = "the scheduler"
+	case advertising: // it logs only once why it has found no device
+		actor, e = "the device plugin", x.Log.Last()
+	}
+	v := f.Revise().Note(checks.NoteReason, "%s is %s, which %s", actor, x.Workload.Ref, x.state())
 	x.noteUnread(v)
-	if e := x.Log.Repeated(); e != nil && cause.quote.Text == "" {
+	if e != nil && cause.quote.Text == "" {
 		cause.quote = quoteOf(e)
 	}
 	v.Quote(x.attributed(cause.quote))

@@ -29,10 +29,17 @@ const (
 	injecting                // a caBundle that it manages is stale
 	provisioning             // claims wait for it
 	ungating                 // pods wait for a scheduling gate that is named like its Lease
+	scheduling               // pods name it as their scheduler, and have had no attempt
+	advertising              // pods wait for a device that it should add to their node
 )
 
 // isAwaited reports whether the finding is about another object, which waits for the controller.
-func (d duty) isAwaited() bool { return d == injecting || d == provisioning || d == ungating }
+func (d duty) isAwaited() bool {
+	return d == injecting || d == provisioning || d == ungating || d.isOfRole()
+}
+
+// isOfRole reports whether the controller has nothing else to do, so that any error which it repeats may be the reason.
+func (d duty) isOfRole() bool { return d == scheduling || d == advertising }
 
 func (d duty) holdsLease() bool { return d == starting || d == leading }
 
@@ -100,7 +107,8 @@ func trails(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 	return append(out, settledLeaders(s, findings, out)...)
 }
 
-// youngWork leads from a claim or an APIService that is still within its grace period. Waiting cannot help if its controller is down.
+// youngWork leads from work that is still within its grace period. Waiting cannot help if its controller is down or fails.
+// A finalizer or a scheduling gate only suggests its controller, which is too little to end that period.
 func youngWork(s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem) (out []trail) {
 	for i, f := range findings {
 		isSame := func(other checks.Finding) bool { return other.Check == f.Check && other.Target.Is(f.Target) }
@@ -108,7 +116,7 @@ func youngWork(s *collectors.Snapshot, findings []checks.Finding, problems []dia
 		if f.Status != checks.Info || !f.Has(c.TooYoung) || slices.ContainsFunc(problems, includes) {
 			continue
 		}
-		if d, lead, ok := leadOfRoot(s, f); ok && (d == provisioning || d == serving) {
+		if d, lead, ok := leadOfRoot(s, f); ok && (d == provisioning || d == serving || d.isOfRole()) {
 			out = append(out, trail{finding: i, duty: d, lead: lead, isYoung: true})
 		}
 	}
@@ -149,6 +157,10 @@ func leadOfRoot(s *collectors.Snapshot, f checks.Finding) (duty, operator.Lead, 
 	case len(f.Values(addon.Provisioner)) > 0:
 		lead, ok := leadOfProvisioner(s, f)
 		return provisioning, lead, ok
+	case len(f.Values(addon.Scheduler)) > 0:
+		return scheduling, operator.Lead{Role: operator.Scheduler, Name: f.Values(addon.Scheduler)[0]}, true
+	case len(f.Values(addon.Device)) > 0:
+		return advertising, operator.Lead{Role: operator.DevicePlugin, Name: f.Values(addon.Device)[0]}, true
 	case o.Kind == c.WebhookCertInvalid:
 		lead, ok := leadOfDeployment(s, f)
 		return injecting, lead, ok

@@ -14,6 +14,7 @@
 //   - an add-on or an instance fails with a specific error: its objects or settings that were changed in the last ten
 //     minutes: those that the error names, or else the one or two of the latest edit.
 //   - any problem that names an object: its change since the last healthy run.
+//   - a pod keeps a finalizer: the webhooks that see its updates.
 //   - a taint or cordon blocks a pod: the first such node.
 //   - a pod would fit with its template's requests: the LimitRange, RuntimeClass overhead or mutation.
 //   - a blocking selector, affinity, gate, scheduler name or image is not in the template: the RuntimeClass, namespace or

@@ -187,6 +187,16 @@ func TestVictimsMustMoveOn(t *testing.T) {
 	expect(t, "one pulls a large image", x, after(startPatience, pulling), Fixed, "have a node")
 }
 
+func TestAnOutageOfAdmissionEndsOnlyOnceItsVictimsHaveLeftTheirBackOff(t *testing.T) {
+	cart := victim("cart", pending.NotCreated, "webhook")
+	x := at(-time.Minute).problem("webhook", "backend", cart).function(function.Admit, function.Fails).proof(t)
+	admitted := canaryUpTo(canary.Created, canary.Done)
+	after := func(victims ...pending.Victim) *state { return at(0).finding("backend", checks.OK).waiting(victims...) }
+	expect(t, "it has the same error", x, after(cart), NotFixed, "2 pods of Deployment shop/cart still wait", admitted)
+	expect(t, "it has its pods", x, after(), Fixed, "no longer wait", admitted)
+	expect(t, "it has a fault of its own", x, after(victim("cart", pending.NotCreated, "quota")), Fixed, "new pods are admitted", admitted)
+}
+
 func TestALatencyMustBeNearItsUsualValue(t *testing.T) {
 	writes := func(seconds float64) budget.Budget {
 		return budget.Budget{Work: budget.Write, Target: target, Seconds: seconds, UsualSeconds: 0.012}

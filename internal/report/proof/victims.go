@@ -7,6 +7,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 // startPatience is how long pods that have got a node may take to start, or to meet an error. A longer pull of an
@@ -25,9 +26,9 @@ func (x Proof) testVictims(seen Observation) []Test {
 	isEarly := seen.sinceRepair() < startPatience
 	freed := slices.Concat(p.Moved, p.Starting)
 	t := Test{Kind: OfVictims, State: Idle}
-	switch {
-	case len(p.Waiting) > 0 && !x.IsOutage:
-		t.State, t.Text, t.victims = Fails, describe(p.Waiting, "still waits", "still wait"), p.Waiting
+	switch waiting := x.ownAmong(p.Waiting); {
+	case len(waiting) > 0:
+		t.State, t.Text, t.victims = Fails, describe(waiting, "still waits", "still wait"), waiting
 	case p.IsBlocked() && !x.IsOutage:
 		t.State, t.victims = Fails, p.Blocked
 		t.Text = describe(p.Blocked, "now waits", "now wait") + " for another reason"
@@ -45,6 +46,15 @@ func (x Proof) testVictims(seen Observation) []Test {
 		}
 	}
 	return []Test{t}
+}
+
+// ownAmong returns those of the waiting victims that the repair must free. A victim of an outage may have a fault of its own.
+// But one that admission has refused, and that still has the same error, is in its controller's back-off.
+func (x Proof) ownAmong(waiting []pending.Victim) []pending.Victim {
+	return slices.DeleteFunc(slices.Clone(waiting), func(v pending.Victim) bool {
+		wasRefused := v.Turn == pending.NotCreated && slices.Contains(x.Functions, function.Admit)
+		return x.IsOutage && !wasRefused
+	})
 }
 
 // describe returns a clause such as "2 pods of Deployment shop/web still wait".

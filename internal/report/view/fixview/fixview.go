@@ -49,11 +49,28 @@ func keepDecisive(rows answer.Rows) {
 
 // NothingToFix is the screen of a report without a problem.
 func NothingToFix(s *layout.Screen, rep *report.Report) {
-	part.Headline(s, rep.Status, part.NothingToFix(rep.Status))
-	if rep.Status == checks.Unknown {
+	headline, hasMoreToTell := part.NothingToFix(rep.Status), rep.Status == checks.Unknown
+	if rep.Scope != nil && rep.Scope.Workload != nil {
+		headline = "Nothing to fix was found for " + rep.Scope.Workload.Ref.String()
+		hasMoreToTell = rep.Status != checks.OK || rep.Scope.Others > 0
+	}
+	part.Headline(s, rep.Status, headline)
+	if hasMoreToTell {
 		s.Gap()
 		s.Command("Next", rep.WithFlags("ktriage doctor"))
 	}
+}
+
+// OldProblems lists the problems of a report in which none is new.
+func OldProblems(s *layout.Screen, rep *report.Report) {
+	part.Headline(s, rep.Status, "No new problem was found")
+	s.Gap()
+	var lines []answer.Line
+	for i, p := range rep.Problems {
+		age := "ktriage first saw it " + checks.Span(rep.StartedAt.Sub(p.KnownSince).Round(time.Minute)) + " ago."
+		lines = append(lines, answer.Line{Number: i + 1, Details: []string{layout.Sentence(answer.OfProblem(rep, p, answer.Brief).Headline), age}})
+	}
+	part.Row(s, "Older", lines...)
 }
 
 // Choices lists the repairs of a problem with their costs. With withCommands, each plan has the command that applies it.
