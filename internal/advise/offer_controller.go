@@ -3,11 +3,15 @@ package advise
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
+	"github.com/ktriage/ktriage/internal/analysis/advice"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge/annotate"
 	"github.com/ktriage/ktriage/internal/judge/owner"
 )
@@ -53,6 +57,19 @@ func (Run) offerControllerRepair(f checks.Finding) (offers []offer) {
 		}
 	}
 	return offers
+}
+
+// whySchedulerStays objects to giving pods to another scheduler if their own is installed. They may need it, as for their volumes.
+func (k contest) whySchedulerStays(r Repair) string {
+	root := k.problem.Root
+	setsScheduler := func(s advice.Step) bool {
+		object, isObject := s.Action.(*edit.Object)
+		return isObject && slices.ContainsFunc(object.Changes, func(c edit.Change) bool { return strings.HasSuffix(c.Name, ".schedulerName") })
+	}
+	if own, isInstalled := checks.Attachment[owner.Controller](root); isInstalled && !own.IsGuess && len(root.Values(addon.Scheduler)) > 0 && r.Has(setsScheduler) {
+		return "the pods' scheduler is installed as " + own.Workload.String()
+	}
+	return ""
 }
 
 // offerBackendRepair adds the remedies of a failing backend, such as the edit that gets its pod scheduled, to those of a webhook.

@@ -52,6 +52,7 @@ var vetoes = []veto{
 
 	// The evidence does not justify it.
 	{review: whole(contest.whyGuess), instead: contest.listSuspects},
+	{review: whole(contest.whySchedulerStays)},
 	{review: contest.withoutNeedlessRenewal},
 	{review: contest.withoutReopening},
 	{review: contest.withoutDanger, notice: contest.dangerNotice},

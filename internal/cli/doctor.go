@@ -113,9 +113,7 @@ outage, exits with 3 whatever --fail-on says.`,
 				}
 			}
 			d.Namespace = f.Kube.Overrides.Context.Namespace
-			if d.Workload.Name != "" && d.Workload.Kind != workload.Node {
-				d.Workload.Namespace = d.Namespace
-			}
+			d.Workload = inNamespace(d.Workload, d.Namespace)
 			if err := f.ValidatePeriod(a.Now()); err != nil {
 				return err
 			}
@@ -206,6 +204,14 @@ func workloadAndFiles(args []string) (w workload.Ref, files []string, _ error) {
 		}
 	}
 	return w, files, nil
+}
+
+// inNamespace gives a namespace to an object that has one. The object may be zero.
+func inNamespace(w workload.Ref, namespace string) workload.Ref {
+	if w.Name != "" && w.Kind != workload.Node {
+		w.Namespace = namespace
+	}
+	return w
 }
 
 // looksLikeObject reports whether a missing path, such as node/cp-1, was meant as kubectl's KIND/NAME.

@@ -141,11 +141,8 @@ func (a *app) diagnosisOptions(f *fixFlags) (run.DoctorOptions, error) {
 		AppliesPlans: true,
 		Passes:       func(run.Outcome) bool { return true },
 	}
-	if d.Workload = f.workload; d.Workload.Name != "" && d.Node.Only {
-		return d, usererr.Usagef("%s cannot be used with --node", d.Workload)
-	}
-	if d.Workload.Name != "" && d.Workload.Kind != workload.Node {
-		d.Workload.Namespace = source.Kube.Overrides.Context.Namespace
+	if d.Workload = inNamespace(f.workload, source.Kube.Overrides.Context.Namespace); d.Workload.Name != "" && (d.Node.Only || d.Baseline != "") {
+		return d, usererr.Usagef("a workload cannot be used with --baseline or --node")
 	}
 	if dir, err := fix.ObjectJournal(a.Env, f.StateDirectory); err == nil {
 		d.Journal = dir

@@ -223,6 +223,32 @@ func TestARaisedRequestIsTakenBack(t *testing.T) {
 	}
 }
 
+func TestAPodOfACorrectedStatefulSetIsReplaced(t *testing.T) {
+	db := strings.NewReplacer("db-5d4c9b7c6d-x2x7z", "db-0", "pod-template-hash: 5d4c9b7c6d", "controller-revision-hash: db-bad",
+		"kind: ReplicaSet, name: db-5d4c9b7c6d", "kind: StatefulSet, name: db").Replace(pendingPod("db", requesting("64"), cpuIsShort, 5*time.Minute))
+	for name, tc := range map[string]struct {
+		revision, cpu string
+		partition     int
+		isReplaced    bool
+	}{
+		"the template fits":                           {revision: "db-good", cpu: "1", isReplaced: true},
+		"it is too large as well":                     {revision: "db-good", cpu: "32"},
+		"it has no request, so admission may add one": {revision: "db-good"},
+		"the pod has that template":                   {revision: "db-bad", cpu: "1"},
+		"a partition keeps that one":                  {revision: "db-good", cpu: "1", partition: 1},
+	} {
+		set := fmt.Sprintf(`-- list kube:/apis/apps/v1/namespaces/shop/statefulsets?fieldSelector=metadata.name%%3Ddb --
+metadata: {name: db, namespace: shop}
+spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: %d}}, template: {spec: {%s}}}
+status: {updateRevision: %s}
+`, tc.partition, strings.Replace(requesting(tc.cpu), `cpu: ""`, "", 1), tc.revision)
+		got := allRemedies(t, clusterOf(twoWorkers(), db)+byName(db)+set, pods.Unschedulable)
+		if strings.HasPrefix(got, "delete the Pending pod db-0, so that StatefulSet db creates it") != tc.isReplaced {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
+
 func TestOneRepairTakesBackSeveralRollouts(t *testing.T) {
 	const set = " -n shop --set spec.template.spec.containers[name=app].resources.requests.cpu="
 	rollouts := replicaSets(

@@ -13,7 +13,7 @@ type Role string
 
 // The roles.
 const (
-	Scheduler    Role = "schedul"       // the name is a pod's schedulerName
+	Scheduler    Role = "scheduler"     // the name is a pod's schedulerName
 	DevicePlugin Role = "device-plugin" // the name is that of an extended resource
 )
 
@@ -36,22 +36,36 @@ func (l Lead) stem() string {
 	return labels[max(0, len(labels)-2)]
 }
 
-// plays is positive for a workload that has the lead's role and name. Its own name counts for more than its namespace or image.
-// A descheduler only evicts pods.
+// How well a workload fits a lead's role and name.
+const (
+	byNamespaceOrImage = iota + 1 // only a guess
+	byOwnName
+	byOwnNameAndRole
+)
+
+// commonStems are in the names of many workloads. A pod with the schedulerName kube-scheduler means the default one.
+var commonStems = []string{"", "kube", "default", "scheduler"}
+
+// plays says how well a workload fits the lead, or returns 0.
 func (l Lead) plays(w Workload) int {
-	hasRole := func(name string) bool {
-		return strings.Contains(name, string(l.Role)) && !strings.Contains(name, "descheduler")
-	}
-	hasStem := func(name string) bool { return strings.Contains(name, l.stem()) }
+	hasRole := func(name string) bool { return hasWords(name, string(l.Role)) }
+	hasStem := func(name string) bool { return hasWords(name, l.stem()) }
 	switch {
-	case hasRole(w.Name) && hasStem(w.Name):
-		return 3
-	case !hasRole(w.Name) && !slices.ContainsFunc(w.images, hasRole):
+	case slices.Contains(commonStems, l.stem()), !hasRole(w.Name) && !slices.ContainsFunc(w.images, hasRole):
 		return 0
+	case hasStem(w.Name) && hasRole(w.Name):
+		return byOwnNameAndRole
 	case hasStem(w.Name):
-		return 2
+		return byOwnName
 	case hasStem(w.Namespace), slices.ContainsFunc(w.images, hasStem):
-		return 1
+		return byNamespaceOrImage
 	}
 	return 0
+}
+
+var separators = strings.NewReplacer("/", "-", ".", "-", ":", "-", "@", "-", "_", "-")
+
+// hasWords reports whether a name or an image has a part as whole words.
+func hasWords(name, part string) bool {
+	return strings.Contains("-"+separators.Replace(name)+"-", "-"+separators.Replace(part)+"-")
 }

@@ -34,7 +34,7 @@ type Workload struct {
 	// HasEarlierRevision is set if kubectl rollout undo has a revision to go back to.
 	HasEarlierRevision bool
 	Owner              ownership.Owner
-	// Guessed is set if only its name or its namespace ties it to the Lease.
+	// Guessed is set if only its name or its namespace ties it to the lead.
 	Guessed bool
 
 	selector   string
@@ -135,6 +135,7 @@ func (l Lead) choose(found map[condition.Ref]Workload) Workload {
 		return chosen, true
 	}
 	w, ok := best(l.identifies)
+	w.Guessed = l.Role != "" && l.plays(w) == byNamespaceOrImage
 	if ok || l.Lease == "" || l.HolderIsPod || generatedName().MatchString(l.Holder) {
 		return w // the workload of a holder that was a pod has that pod's name
 	}

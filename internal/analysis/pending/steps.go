@@ -132,6 +132,15 @@ func (g Group) Undo(r Rollback) Change {
 	return c
 }
 
+// Replace returns the change that deletes the example, so that its controller creates it from the current template.
+func (g Group) Replace() Change {
+	s := subjectOf(g.pod)
+	c := decide("delete the Pending pod "+s.name+", so that "+s.holder()+" creates it from its current template",
+		evict(&edit.Eviction{Namespace: s.ns, Pods: []string{s.name}, IsOfUnscheduled: true}))
+	c.Harm, c.target, c.undoesRollout, c.Cost = fit.PodOnly, s.target(false), true, effect.Harmless
+	return c
+}
+
 // Untaint returns the change that removes an administrator's taint from a node, if nothing else keeps the pods off it.
 // A taint that only some workers have may reserve them, whoever edited the node last.
 func (g Group) Untaint(node string) (Change, bool) {

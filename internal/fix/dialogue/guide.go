@@ -18,6 +18,8 @@ import (
 type tour struct {
 	// passed has the IDs of the problems that are not offered again.
 	passed map[string]bool
+	// chosen is the ID of a problem that the operator has asked for.
+	chosen string
 	// unfixed has those of the problems that remained after a plan.
 	unfixed []string
 	verdict proof.Verdict
@@ -38,8 +40,10 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 		return "", err
 	}
 	l.offerResume(ctx, &t)
-	if t.verdict == "" && l.hasOnlyOldProblems() && !l.chooseOldProblem(ctx) {
-		return "", txn.ErrNotConfirmed
+	if t.verdict == "" && l.hasOnlyOldProblems() {
+		if t.chosen = l.chooseOldProblem(ctx); t.chosen == "" {
+			return "", txn.ErrNotConfirmed
+		}
 	}
 	var shown report.Problem // before the view was widened
 	for isFirst := t.verdict == ""; ctx.Err() == nil; {
@@ -85,6 +89,9 @@ func (l *Loop) nextQuestion(t tour, next report.Problem) string {
 }
 
 func (l *Loop) nextProblem(t tour) (report.Problem, bool) {
+	if p, found := findProblem(l.latest, t.chosen); found && !t.passed[p.ID] && !l.isOver(p) {
+		return p, true
+	}
 	for _, p := range l.latest.Problems {
 		if !t.passed[p.ID] && !l.isOver(p) {
 			return p, true

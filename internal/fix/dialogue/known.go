@@ -23,13 +23,11 @@ func (l *Loop) hasOnlyOldProblems() bool {
 	return len(l.latest.Problems) > 0 && l.latest.Scope == nil && !slices.ContainsFunc(l.latest.Problems, isNew)
 }
 
-// chooseOldProblem says that nothing is new, and moves the problem that the operator means to the front. It reports whether there is one.
-func (l *Loop) chooseOldProblem(ctx context.Context) bool {
-	problems := l.latest.Problems
+// chooseOldProblem says that nothing is new. It returns the ID of the problem that the operator means, or "".
+func (l *Loop) chooseOldProblem(ctx context.Context) string {
 	l.draw(func(s *layout.Screen) { fixview.OldProblems(s, l.latest) })
-	i, isChosen := l.askWhich(ctx, len(problems))
-	if isChosen {
-		l.latest.Problems = slices.Concat(problems[i:i+1], problems[:i], problems[i+1:])
+	if i, isChosen := l.askWhich(ctx, len(l.latest.Problems)); isChosen {
+		return l.latest.Problems[i].ID
 	}
-	return isChosen
+	return ""
 }

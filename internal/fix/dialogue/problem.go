@@ -77,7 +77,7 @@ func (l *Loop) treatNamed(ctx context.Context, p report.Problem, id string) (pro
 
 // hasStored reports whether a report on this machine has shown a problem, and so decides which plan its ID stands for.
 func (l *Loop) hasStored(id string) bool {
-	return l.Stored.Report != nil && slices.ContainsFunc(l.Stored.Report.Problems, func(p report.Problem) bool { return p.ID == id })
+	return l.Stored.Report != nil && hasID(l.Stored.Report.Problems, id)
 }
 
 // hasOneReversiblePlan reports whether the ID of a stored problem may stand for its plan. The operator may have read an

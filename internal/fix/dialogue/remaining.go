@@ -35,7 +35,8 @@ func (l *Loop) succeed(ctx context.Context, s success) {
 	l.success, l.View.Workload = &s, workload.Ref{}
 	earlier, later := otherRates(s.before, s.proof), otherRates(l.latest, s.proof)
 	isCritical := func(p report.Problem) bool { return p.Status == checks.Critical }
-	if l.View.Source.Probe.On || slices.ContainsFunc(slices.Concat(earlier, later), isCritical) {
+	hasLeftOutProblems := s.before.Scope != nil && s.before.Scope.Workload != nil && s.before.Scope.OthersStatus == checks.Critical
+	if l.View.Source.Probe.On || hasLeftOutProblems || slices.ContainsFunc(slices.Concat(earlier, later), isCritical) {
 		l.refresh(ctx)
 		return
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/order"
 	"github.com/ktriage/ktriage/internal/model/trait"
@@ -21,8 +22,9 @@ func (t *topology) recurring(p Problem) *checks.Finding {
 	}
 	// An error that recurs is one that the process survives.
 	exited := root.Kind == c.ProcessRestarting || root.Kind == c.ProcessDown && len(root.Values(c.ExitCode)) > 0
+	waitsForAddOn := len(root.Values(addon.Scheduler)) > 0 // package owner reads that log
 	if root.Logged || root.number(c.Latency) > 0 || slices.Contains(slowEtcd, root.Kind) ||
-		trait.Has(root.Kind, trait.QuotesError) || exited {
+		trait.Has(root.Kind, trait.QuotesError) || exited || waitsForAddOn {
 		return nil
 	}
 	linked := func(o *observation) bool {

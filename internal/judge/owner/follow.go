@@ -34,6 +34,7 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 		x := examined{Examination: seen, duty: t.duty, finding: *f, isSilent: isSilent(s, *f)}
 		switch cause, found := x.fault(); {
 		case t.isYoung && (!found || !x.stopsWork(cause) || cause.defect == CannotStart): // a new pod may still get its image
+		case t.isYoung && x.isGuess() && t.duty == scheduling:
 		case found && x.isRetired(cause, t.lead, s.At):
 		case found && x.isOnlyDeadlocked(cause):
 			f.Revise().Attach(x.as(FailingBackend, cause))
@@ -43,7 +44,7 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 			adoptWorkload(findings, f, x.Workload.Ref)
 			x.deferToNodes(findings, f, cause)
 			f.Revise().Attach(x.as(x.roleAsCause(), cause))
-		case t.duty.isOfRole():
+		case t.duty.isOfRole() && !x.isGuess():
 			x.describe(f, cause)
 			f.Revise().Attach(x.as(Unexplained, fault{}))
 		case t.duty.isAwaited(): // the finding has its own reason
@@ -84,6 +85,8 @@ func (x examined) explains(f fault) bool {
 	switch {
 	case x.duty.holdsLease():
 		return f.kind != "" && x.Pod.IsHolder
+	case x.duty == advertising && f.defect == SelectsNoNode:
+		return false // the cluster may have no node with that device
 	case x.duty == acquiring, x.duty == finalizing, x.duty.isAwaited():
 		return x.stopsWork(f)
 	case x.finding.Observation.Kind == c.WebhookBackendMissing && !isDown:
@@ -132,7 +135,9 @@ func (x examined) blame(f *checks.Finding, cause fault) {
 		q.Writer, q.Paraphrased = cmp.Or(q.Writer, string(c.APIServer)), true
 		v.Quote(q)
 	}
-	if isGuess {
+	if isGuess && x.duty.isOfRole() {
+		v.Note(checks.NoteCaveat, "only its namespace or its image ties the workload to the pod")
+	} else if isGuess {
 		v.Note(checks.NoteCaveat, "only its name or its namespace ties the workload to the Lease")
 	}
 	v.Note(checks.NoteDetail, "%s: %s", before.Subject, before.Cause).Note(checks.NoteDetail, "the workload %s", x.state())

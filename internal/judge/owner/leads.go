@@ -108,7 +108,7 @@ func trails(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 }
 
 // youngWork leads from work that is still within its grace period. Waiting cannot help if its controller is down or fails.
-// A finalizer or a scheduling gate only suggests its controller, which is too little to end that period.
+// A finalizer or a scheduling gate only suggests its controller, and a device may come with a new node.
 func youngWork(s *collectors.Snapshot, findings []checks.Finding, problems []diagnose.Problem) (out []trail) {
 	for i, f := range findings {
 		isSame := func(other checks.Finding) bool { return other.Check == f.Check && other.Target.Is(f.Target) }
@@ -116,7 +116,7 @@ func youngWork(s *collectors.Snapshot, findings []checks.Finding, problems []dia
 		if f.Status != checks.Info || !f.Has(c.TooYoung) || slices.ContainsFunc(problems, includes) {
 			continue
 		}
-		if d, lead, ok := leadOfRoot(s, f); ok && (d == provisioning || d == serving || d.isOfRole()) {
+		if d, lead, ok := leadOfRoot(s, f); ok && (d == provisioning || d == serving || d == scheduling) {
 			out = append(out, trail{finding: i, duty: d, lead: lead, isYoung: true})
 		}
 	}

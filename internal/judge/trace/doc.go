@@ -21,6 +21,7 @@
 //     mutation.
 //   - a blocking request, selector, affinity, toleration, image or reference differs from the last working ReplicaSet: the
 //     Deployment and its revision.
+//   - a blocking value is in a pod of an earlier revision, and no longer in the template: the StatefulSet.
 //   - a pod that has run before selects a label that a node lacks: that node, if it was deleted when the pod began to wait,
 //     and has registered again.
 //   - a claim without a class stays unbound: the default StorageClass.

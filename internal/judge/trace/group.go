@@ -64,6 +64,9 @@ func (t *Tracer) withOrigin(g pending.Group, changes []pending.Change) []pending
 	if p == nil {
 		return changes
 	}
+	if p.isOutdated(g) {
+		return append([]pending.Change{g.Replace()}, changes...)
+	}
 	if r, ok := p.rollout(g); ok {
 		undo := g.Undo(pending.Rollback{
 			From: revision(r.to), To: revision(r.from), What: r.what, Kept: int(r.from.Status.ReadyReplicas), Replaced: r.ready - int(r.from.Status.ReadyReplicas),
@@ -131,6 +134,10 @@ func (t *Tracer) example(g pending.Group) (found []origin.Origin) {
 		found = p.explain(g)
 		if r, ok := p.rollout(g); ok {
 			found = append(found, r.origin(g))
+		}
+		if p.isOutdated(g) {
+			effect := "has a corrected template, but does not replace a pod that has never become Ready"
+			found = append(found, origin.Origin{Kind: "StatefulSet", Namespace: p.Namespace, Name: g.Pod().Owner.Name, Effect: effect})
 		}
 	}
 	for _, nodes := range nearest(g) {

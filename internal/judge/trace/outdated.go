@@ -1,0 +1,58 @@
+package trace
+
+import (
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/ktriage/ktriage/internal/analysis/pending"
+	"github.com/ktriage/ktriage/internal/model/fit"
+)
+
+// isOutdated reports whether an unschedulable pod is of an earlier revision of its StatefulSet, whose current template has
+// none of the pod's obstacles on some node. The controller waits for such a pod for ever.
+func (p *admitted) isOutdated(g pending.Group) bool {
+	if g.Turn != pending.Unschedulable || g.Pod().Owner.Kind != "StatefulSet" {
+		return false
+	}
+	set, isRead := p.t.WorkloadOf(p.Pod).(*appsv1.StatefulSet)
+	if !isRead || set.Status.ObservedGeneration != set.Generation {
+		return false
+	}
+	own := p.Labels[appsv1.StatefulSetRevisionLabel]
+	isOfEarlierRevision := !slices.Contains([]string{"", set.Status.UpdateRevision}, own) && set.Status.UpdateRevision != ""
+	template := &set.Spec.Template.Spec
+	return isOfEarlierRevision && createsCurrentPods(set) && !p.mayBeBlockedByAddition(g, template) && bringsAllObstacles(g, template, &p.Spec)
+}
+
+// mayBeBlockedByAddition reports whether an obstacle may be something that every pod has beside its template: the claims
+// of volumeClaimTemplates, an injected sidecar, or the default request of a LimitRange.
+func (p *admitted) mayBeBlockedByAddition(g pending.Group, template *corev1.PodSpec) bool {
+	return slices.ContainsFunc(p.failures(g), func(f fit.Failure) bool {
+		if f.Resource == nil {
+			return f.Volume != nil
+		}
+		name := corev1.ResourceName(f.Resource.Name)
+		return slices.ContainsFunc(containers(&p.Spec), func(c corev1.Container) bool {
+			written := container(template, c.Name).Resources
+			_, hasRequest := written.Requests[name]
+			_, hasLimit := written.Limits[name]
+			_, isRequested := c.Resources.Requests[name]
+			return isRequested && !hasRequest && !hasLimit
+		})
+	})
+}
+
+// createsCurrentPods reports whether a StatefulSet is meant to give every pod its current template. With OnDelete or a
+// partition, that template may only be staged. Source: k8s.io/kubernetes, pkg/controller/statefulset, newVersionedStatefulSetPod.
+func createsCurrentPods(set *appsv1.StatefulSet) bool {
+	strategy := set.Spec.UpdateStrategy
+	switch {
+	case strategy.Type != appsv1.RollingUpdateStatefulSetStrategyType:
+		return false
+	case strategy.RollingUpdate == nil:
+		return set.Status.CurrentRevision == set.Status.UpdateRevision
+	}
+	return strategy.RollingUpdate.Partition == nil || *strategy.RollingUpdate.Partition == 0
+}
