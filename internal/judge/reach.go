@@ -110,6 +110,7 @@ func (r Result) nodeOfLeader(program c.Program) string {
 }
 
 // isOnEveryInstance reports whether a setting is on all instances of its program. Of an elected program, only the leader counts.
+// Of the kubelets and runtimes, only those count whose node takes ordinary pods.
 func (r Result) isOnEveryInstance(setting checks.Finding) bool {
 	programs, _ := diagnose.Locate(setting)
 	if len(programs) != 1 {
@@ -121,9 +122,22 @@ func (r Result) isOnEveryInstance(setting checks.Finding) bool {
 		return true
 	case c.Kubelet, c.Runtime:
 		nodes, _ := cluster.NodeSummary.One(r.Snapshot)
-		instances = nodes.Count
+		return areAllSchedulable(r.nodesWith(setting), nodes)
 	}
-	return instances > 0 && max(1, len(setting.Values(c.Node)))+len(setup.OnOtherNodes(setting, r.Findings)) >= instances
+	return instances > 0 && len(r.nodesWith(setting)) >= instances
+}
+
+// nodesWith returns the nodes that have a setting.
+func (r Result) nodesWith(setting checks.Finding) (nodes []string) {
+	for _, f := range append(setup.OnOtherNodes(setting, r.Findings), setting) {
+		if listed := f.Values(c.Node); len(listed) > 0 {
+			nodes = append(nodes, listed...)
+		} else {
+			_, node := diagnose.Locate(f)
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
 }
 
 // stoppedWork are the conditions of work that waits for a component.

@@ -73,6 +73,31 @@ func TestTheSameFileOnOtherNodesIsFound(t *testing.T) {
 	}
 }
 
+func TestASettingOfAllWorkersStopsItsFunction(t *testing.T) {
+	const node = `{"apiVersion":"v1","kind":"Node","metadata":{"name":%q,"labels":{%s}},"spec":{"taints":[%s]}}`
+	const role = "node-role.kubernetes.io/control-plane"
+	list := fmt.Sprintf(`{"apiVersion":"v1","kind":"List","items":[%s,%s,%s]}`,
+		fmt.Sprintf(node, "cp-1", `"`+role+`":""`, `{"key":"`+role+`","effect":"NoSchedule"}`), fmt.Sprintf(node, "w-1", "", ""), fmt.Sprintf(node, "w-2", "", ""))
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	e, err := evidence.New(t.Context(), []evidence.File{evidence.Bytes("nodes.json", now, []byte(list))}, evidence.Options{At: now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	snap := collectors.Collect(t.Context(), e, e.At, 0, collectors.Options{}, cluster.NodeSummary).Snapshot
+	file := func(node string) *checks.Verdict {
+		s := setup.Suspect{Setting: "/etc/cni/net.d/05-old.conflist", Serves: []c.Kind{c.StartPodsFails}}
+		return s.Mark(measured("cni", collectors.Host, "cni", "")).On(c.Runtime, node)
+	}
+	for other, want := range map[string]checks.Status{"w-2": checks.Critical, "cp-1": checks.Warning} {
+		all := completed(file("w-1"), measured("sandbox", collectors.Nodes, "w-1", c.CNIFailing), file(other))
+		problem := diagnose.Problem{Root: all[0], Symptoms: []diagnose.Symptom{{Finding: all[1]}}}
+		r := Result{Snapshot: snap, Findings: all, Diagnosis: diagnose.Diagnosis{Problems: []diagnose.Problem{problem}}}
+		if got := (Judge{}).extendReach(r).Findings[1].Status; got != want {
+			t.Errorf("on w-1 and %s: got %s, want %s", other, got, want)
+		}
+	}
+}
+
 // ledBy returns the facts of a cluster with controller managers on cp-1 and cp-2, whose Lease a host renewed some time ago.
 func ledBy(t *testing.T, host string, ago time.Duration) *collectors.Snapshot {
 	t.Helper()

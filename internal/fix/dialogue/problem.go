@@ -9,6 +9,7 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
+	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
@@ -179,7 +180,17 @@ func (l *Loop) nameNextProblem() {
 		next = p.FixCommand
 	}
 	l.draw(func(s *layout.Screen) {
-		fixview.Headline(s, l.latest, p)
+		l.addHeadline(s, p)
 		s.Command("Next", next)
 	})
+}
+
+// addHeadline names a problem. Its headline alone may seem to deny the last result, as "Some new pods do not start" does
+// after "New pods start". It then gets its cause.
+func (l *Loop) addHeadline(s *layout.Screen, p report.Problem) {
+	fixview.Headline(s, l.latest, p)
+	isOfProved := func(f function.Status) bool { return p.Impairs(f) && slices.Contains(l.success.proof.Functions, f.Name) }
+	if l.success != nil && slices.ContainsFunc(l.latest.Functions, isOfProved) {
+		s.Row("Cause", layout.Sentence(p.Root().Headline()))
+	}
 }

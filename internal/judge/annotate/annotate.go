@@ -20,6 +20,7 @@ var annotations = []func(result) result{
 	nameUsers,
 	nameThresholds,
 	nameEditedFiles,
+	nameOtherNodes,
 	noteRefusals,
 	noteLostQuorum,
 	describeSuspects,
