@@ -39,6 +39,9 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 	default:
 		v.WithEffect("%s, and %s exits", clauses.Effect, writer)
 	}
+	if a.current() && a.refusesStart() {
+		v.Note(checks.NoteReason, "the API server then exited, because it could not finish starting")
+	}
 	for _, remark := range clauses.Remarks {
 		v.Note(checks.NoteCaveat, "%s", remark)
 	}
@@ -55,12 +58,23 @@ func describe(p *checks.Pass, t collectors.Target, a assessment, total logs.Hit)
 // headline returns the cause. Reports put a colon before it, so the explanation of a generic error goes into parentheses:
 // "file system is read-only (it was mounted read-only)". A short label, as in "forbidden: …", keeps its colon.
 func (r reading) headline(c interpret.Clauses) string {
+	if s := r.hit.Stack; s.Function != "" && r.Error == nil && (r.Entry.Has(interpret.Fallback) || r.Entry.Has(interpret.Wrapper)) {
+		return r.panicking() + " panicked in " + s.Function
+	}
 	what, why, explained := strings.Cut(c.Cause, ": ")
 	isLabel := strings.Count(what, " ") < 2 || strings.Contains(what, "skew")
 	if r.Entry.Kind != interpret.Error || !explained || isLabel || strings.Contains(c.Cause, "(") {
 		return c.Cause
 	}
 	return what + " (" + why + ")"
+}
+
+// panicking names the program of a stack, unless the finding's subject does.
+func (r reading) panicking() string {
+	if program := r.hit.Stack.Program; program != "" && interpret.Emitter(r.hit.Emitter) == interpret.K3s {
+		return "the embedded " + string(program)
+	}
+	return "the process"
 }
 
 // attributed says whose words a cause is, where its subject would leave that open.

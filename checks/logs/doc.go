@@ -22,6 +22,7 @@
 //   - it is such an error or one that is expected at a start, and its uptime prefix puts it in the first two minutes after
 //     the host's boot (unless: it goes on for 45 seconds, or points at a cause).
 //   - a retry usually clears it, as with a claim that is not bound yet, and all of its lines lie within five seconds.
+//   - it is timeouts of API requests, and most of them come with a line that their client had closed the request.
 //   - it is the error of a command that collected the input, or a user's mistake in a terminal session (see package evidence).
 //
 // An episode is large enough with this many lines:
@@ -50,6 +51,9 @@
 // twice as long as the failed ones, and at least 30 seconds. An error that begins after a request to stop has ended if the
 // stopping process logged it. That of another process has ended when the stopped one starts again. A kubelet's error about
 // one pod has ended when the kubelet has removed that pod.
+//
+// An exit that gives no reason belongs to what its process logged in the minute before: an unknown panic to a cause that
+// has lasted for 30 seconds, and a failed start of an API server to a write that admission refused.
 //
 // In a file, slow fsyncs, slow requests and slow traces of etcd are one condition. Their stalls count together, and any
 // delay of half a second prolongs the episode.

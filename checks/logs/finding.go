@@ -21,6 +21,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/model/trait"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 const (
@@ -169,9 +170,7 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
 	}
 	v.With(condition.Follows, a.hit.Follows)
-	if a.Entry.Has(interpret.Exited) {
-		v.With(condition.Follows, exitCause(l, a.hit))
-	}
+	v.With(condition.Follows, a.exitCause())
 	if a.isEvent() && strings.HasPrefix(a.hit.Sample, "FailedCreate:") {
 		v.With(condition.Creator, a.hit.Object)
 	} else if names := interpret.ReplicaSetRejected.Find(a.hit.Sample); names != nil {
@@ -219,18 +218,6 @@ func failure(m interpret.Match, h logs.Hit) bool {
 		interpret.Emitter(h.Emitter).Command() || h.Count >= minRepeated && h.Last.After(h.First)
 }
 
-// exitCause returns the check whose fatal line best explains the exit that a hit reports, or "".
-func exitCause(l *logs.Log, exit logs.Hit) (check string) {
-	best := 0
-	for _, a := range readings(l, "") {
-		near := a.hit.Last.IsZero() || exit.Last.IsZero() || exit.Last.Sub(a.hit.Last).Abs() <= interpret.ExitWindow
-		if (a.Fatal || a.Entry.Has(interpret.Critical)) && near && a.status.Bad() && a.Rank() > best {
-			check, best = a.hit.ID, a.Rank()
-		}
-	}
-	return check
-}
-
 // program returns the process that a hit is about.
 func program(l *logs.Log, a assessment) condition.Program {
 	by := cmp.Or(interpret.Emitter(a.hit.Emitter), interpret.Emitter(l.Role))
@@ -265,6 +252,15 @@ func (r reading) ofAnotherClient() bool {
 	writers := r.Entry.Check.Logs
 	isClient := slices.Contains(writers, interpret.Controllers) || slices.Contains(writers, interpret.Scheduler)
 	return isClient && r.log.Container.Known() && r.log.Role == ""
+}
+
+// ofAnotherServer reports whether an aggregated API server wrote a message about itself that kube-apiserver writes too.
+func (r reading) ofAnotherServer() bool {
+	if r.Entry.Check.Writers != interpret.AnyAPIServer || r.hit.Emitter != "" || r.log.Role != "" {
+		return false
+	}
+	format := logline.Parse(r.hit.Sample).Format
+	return r.log.Container.Known() || (format != logline.Klog && format != logline.Text)
 }
 
 // conditionOf returns the condition of a check's findings that name none of their own.

@@ -61,10 +61,10 @@ func (r reading) topic(c *interpret.Check) collectors.Component {
 	return collectors.Component(c.Component)
 }
 
-// ofAnyProgram reports whether a hit is a crash that does not name its check's component. Every Go program panics alike.
+// ofAnyProgram reports whether a hit does not point at its check's component. Every Go program panics alike.
 func (r reading) ofAnyProgram() bool {
 	c := r.Entry.Check
-	return c.Condition == condition.FatalError && !strings.Contains(r.hit.Sample, c.Component)
+	return (c.Condition == condition.FatalError && !strings.Contains(r.hit.Sample, c.Component)) || r.ofAnotherServer()
 }
 
 // target names what a hit is about: its object, or else its writer, or else the component. A file's

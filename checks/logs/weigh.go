@@ -144,6 +144,8 @@ func (a assessment) excuseAll() string {
 		return "other requests were slow even when no large LIST ran"
 	case a.unawaited():
 		return "no controller appears to be held up by this error"
+	case a.mostlyAbandoned():
+		return "the client had closed the request, which an API server logs as a timeout"
 	case !a.status.Bad(): // its episodes have excuses of their own
 	case a.hit.Incidental != "":
 		return a.hit.Incidental
@@ -162,6 +164,12 @@ func (a assessment) excuseAll() string {
 func (r reading) withoutEffect() bool {
 	l := r.log
 	return l.Ready && !r.Entry.Has(interpret.AddOn) && (!l.Container.System() || l.Role == "" && r.Precision() < condition.Suggests && r.Entities["node"] == "")
+}
+
+// mostlyAbandoned reports whether too few timeouts are left to be a problem, without those that their clients caused.
+func (r reading) mostlyAbandoned() bool {
+	rest := r.hit.Count - r.hit.Abandoned
+	return r.hit.Abandoned > rest && rest < r.Entry.Few
 }
 
 // tenantsOwn reports whether a control-plane log that nobody chose names a mistake in an application's autoscaling.
@@ -211,7 +219,7 @@ func (r reading) reportedBy() string {
 func (r reading) excuse(s logs.Span) string {
 	stopsInstaller := r.Operation != nil && r.Operation.Condition == condition.BootstrapFailing && !r.Operation.Has(interpret.Transient)
 	switch {
-	case r.hit.Fatal, r.Entry.Has(interpret.Critical):
+	case r.hit.Fatal, r.Entry.Has(interpret.Critical), r.refusesStart():
 	case r.starting(s):
 		return expectedAtStart
 	case r.deniedAtServerStart(s):

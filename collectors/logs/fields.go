@@ -2,6 +2,7 @@ package logs
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -69,7 +70,10 @@ func (r *Reader) Named() bool { return r.named != "" || r.log.Container.Known() 
 
 // Prompt says which pod's log the following lines of a terminal session are. The zero value is none.
 func (r *Reader) Prompt(pod Container) {
-	if r.pasted = pod; interpret.EmitterNamed(pod.Pod) != "" { // a selector of a component
+	// A component is known by its program. A pod such as acme-scheduler or metrics-apiserver only has a similar name.
+	named := interpret.EmitterNamed(pod.Pod)
+	isSelector := named != "" && !strings.Contains(pod.Pod, "-")
+	if r.pasted = pod; isSelector || named != "" && strings.HasPrefix(pod.Pod, string(named)) {
 		r.pasted = Container{}
 	}
 }

@@ -122,6 +122,10 @@ func (r *Reader) recordList(matches []interpret.Match, by interpret.Emitter, l *
 		}
 		h.Stopping, h.Repair = key.onStop && r.stop.concerns(by, p), key.repair
 		h.notePod(l)
+		r.noteHangUp(h, m.Entry, l)
+		if i == 0 && m.Entry.Trouble() {
+			r.notePanic(h, l)
+		}
 		h.Cleared, h.lines, h.attempts = false, r.log.Lines, r.exiting
 		h.AtStart = r.isStarting()
 		if h.Count == 0 {

@@ -165,6 +165,7 @@ func (h *Hit) prepend(earlier Hit) {
 		}
 	}
 	h.First, h.Count, h.Episodes = earlier.First, h.Count+earlier.Count, append(before, after...)
+	h.Abandoned += earlier.Abandoned
 	h.Lists = SumLists(earlier.Lists, h.Lists)
 	h.Worst, h.Bursts = max(h.Worst, earlier.Worst), slices.Concat(earlier.Bursts, h.Bursts)
 }

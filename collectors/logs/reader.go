@@ -57,6 +57,8 @@ type Reader struct {
 	template    []byte
 	activities  activity.Tracker
 	fields      fields
+	stack       openStack
+	hangUps     hangUps
 	topics      interpret.Topics // of the last line
 
 	lastError      logline.Line
@@ -121,6 +123,7 @@ func (r *Reader) AddLine(l logline.Line) {
 		}
 	}
 	r.noteHost(hostOf(by, &l), l.At)
+	r.readStack(&l)
 	matches, cleared := r.scanner.Classify(by, &l)
 	if len(matches) > 0 && len(cleared) > 0 {
 		matches, cleared = r.scanner.Scan(by, &l)
@@ -264,6 +267,9 @@ func (r *Reader) Log() Log {
 	for _, t := range r.hits {
 		h := t.Hit
 		h.Pause = slices.Max(t.pauses[:])
+		if h.Stack.Function = redact.Quote(h.Stack.Function); h.Emitter == "" && !h.Container.Known() && !l.Container.Known() {
+			h.Emitter = string(h.Stack.Program)
+		}
 		h.Skipped, h.Rerun = r.sequel.skippedAfter(t.lines), r.rerunOf(t)
 		if s := r.writers.spans[t.writer]; s != nil && !h.Last.IsZero() && !s.Last.Before(h.Last) {
 			h.Late, h.Early = s.First.Sub(l.First), l.Last.Sub(s.Last)

@@ -106,6 +106,11 @@ type Hit struct {
 	Container Container `json:"container,omitzero"` // that wrote it, if a prompt or a line's prefix names it
 	Ready     bool      `json:"ready,omitempty"`    // the pod that a line's prefix names is Ready, and has few restarts
 
+	// Stack is what the trace after a panic says.
+	Stack interpret.Stack `json:"stack,omitzero"`
+	// Abandoned counts the timeouts among its lines whose client had closed the request.
+	Abandoned int `json:"abandoned,omitempty"`
+
 	// SinceBoot has the times of its first and its last line since the host's boot, if the lines give them.
 	SinceBoot [2]time.Duration `json:"sinceBoot,omitzero"`
 	// Incidental says why the error of a command is about that command, and not about the cluster.

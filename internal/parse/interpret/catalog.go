@@ -82,6 +82,7 @@ type Writers string
 const (
 	ClusterSoftware Writers = "cluster"    // another service in a host's journal only if its line is about the cluster
 	ComponentsOnly  Writers = "components" // not other pods
+	AnyAPIServer    Writers = "servers"    // also an aggregated API server, about itself
 )
 
 // A Risk says what a remedy can do. The values are those of checks.Risk.

@@ -47,6 +47,11 @@ func ReportsFailure(l *logline.Line) bool {
 	return l.Level >= logline.Error || worded && failureWord.index(lowerASCII(l.Text)) != nil
 }
 
+// MayBeError reports whether a line is at least a warning, or has a word of failure at any level.
+func MayBeError(l *logline.Line) bool {
+	return l.Level >= logline.Warning || failureWord.index(lowerASCII(l.Text)) != nil
+}
+
 // SoundsLikeError reports whether a line of a log without levels, such as the kernel's or
 // systemd's, has one of the plainest words of failure. It runs on every such line.
 func SoundsLikeError(text string) bool {

@@ -82,7 +82,7 @@ func (c *Check) set(key, value string) (err error) {
 	case "condition":
 		c.Condition = condition.Kind(value)
 	case "writers":
-		if c.Writers = Writers(value); c.Writers != ClusterSoftware && c.Writers != ComponentsOnly {
+		if c.Writers = Writers(value); !slices.Contains([]Writers{ClusterSoftware, ComponentsOnly, AnyAPIServer}, c.Writers) {
 			return fmt.Errorf("unknown writers %q", value)
 		}
 	case "logs":

@@ -26,6 +26,7 @@ const (
 	DiskHigh      Measurement = "df-high"
 	MemoryLow     Measurement = "free-low"
 
+	ServiceExits    Measurement = "service-exits"
 	UnitRestarted   Measurement = "systemctl-restarted"
 	PodRestarts     Measurement = "status-restarts"
 	LogRequestsFail Measurement = "kubelet-log-requests"

@@ -5,9 +5,11 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/model/quotation"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/logline"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -64,12 +66,17 @@ func (w writer) otherErrors() {
 	added := 0
 	for _, f := range r.Findings {
 		isOpenError := f.Status == checks.Info && f.Check != interpret.HarmlessCheck && !f.HasEnded() && !f.Explained && len(f.Quotes) > 0
-		if !isOpenError || added == mostOtherErrors {
+		if !isOpenError || added == mostOtherErrors || !slices.ContainsFunc(f.Evidence, isErrorLine) {
 			continue
 		}
 		added++
 		w.add(Evidence, Line{Text: "The input also has this error, which may show the cause:", Details: []string{quotation.Mark(f.Quotes[0].Text)}})
 	}
+}
+
+// isErrorLine is false for a line that the catalogue knows only as context, such as an acquired Lease.
+func isErrorLine(e checks.Evidence) bool {
+	return e.Field == logs.RepeatedField || (report.IsLogLine(e) && interpret.MayBeError(new(logline.Parse(e.Value))))
 }
 
 // errorsInFiles quotes the errors that are no problem, or that no check knows. Where nothing was found, the cause may be among them.
