@@ -106,13 +106,19 @@ func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidat
 	}
 	var out []Candidate
 	distance := map[Candidate]int{}
-	possible := suspects
+	possible, mayBeEtcd := suspects, !root.Logged || t.pointsAtEtcd(root)
+	if !mayBeEtcd && (root.Kind == c.APINotReady || root.Kind == c.APITimeouts) {
+		return nil // it says only that a server waited, which any suspect would fit
+	}
 	if slices.Contains(undoneWork, root.Kind) && !root.Logged {
 		possible = slices.Concat(idleOwners, suspects)
 	}
 	for _, s := range possible {
 		h := hypothesis{s.kind, c.Entity{Program: cmp.Or(s.program, cmp.Or(root.programs...)), Node: root.node}}
 		known := s.program != "" || h.entity.Program == c.Kubelet || slices.Contains(entity.ControlPlane, h.entity.Program)
+		if s.program == c.Etcd && !mayBeEtcd {
+			continue
+		}
 		if !known || h.kind == root.cause() && root.includes(h.entity.Program) || t.contradicts(p, h) {
 			continue
 		}
@@ -143,6 +149,17 @@ func (t *topology) candidates(p Problem, tried map[hypothesis][]edge) []Candidat
 		)
 	})
 	return out[:min(len(out), maxCandidates)]
+}
+
+// pointsAtEtcd reports whether a message, or other trouble at its time, is about etcd or about writes that wait. Nearly
+// every failure could follow from etcd, so without such a sign it is no suspect.
+func (t *topology) pointsAtEtcd(message *observation) bool {
+	signs := slices.Concat(storageErrors, etcdErrors, leaseTrouble, kinds{c.EtcdUnreachable, c.DatastoreFailing, c.LeaseRequestsFail})
+	return slices.ContainsFunc(t.all, func(o *observation) bool {
+		isSign := slices.Contains(o.programs, c.Etcd) || slices.Contains(signs, o.Kind) || slices.Contains(signs, o.Blames) ||
+			anyPrefix(o.Values(c.HealthCheck), []string{"etcd"})
+		return isSign && (o == message || (o.State == c.Present && near(o.During, message.During)))
+	})
 }
 
 // quotesLogOf reports whether the log that would show a candidate was read already.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/model/trait"
 )
 
@@ -54,6 +55,19 @@ func (o *observation) precedesExit(exit *observation) bool {
 	isJustBefore := !o.During.To.IsZero() && exit.During.To.Sub(o.During.To).Abs() < time.Second // a log may round its times
 	isOfConnection := o.Logged && o.Status.Bad() && slices.Contains(unreachable, o.Kind)
 	return isExit && isOfConnection && isJustBefore && overlap(c.Log, o.Values(c.Log), exit.Values(c.Log))
+}
+
+// isCutOffPod reports whether o is the message of a pod outside the control plane that cannot reach the API server.
+func (o *observation) isCutOffPod() bool {
+	return o.Logged && o.Kind == c.APIUnreachable && o.Target.Component == collectors.Pods && !o.isOfComponent()
+}
+
+// keepsAPIServerDown reports whether o is a failure of the API server, or of what it needs to run. None of these needs a pod.
+func (o *observation) keepsAPIServerDown() bool {
+	isNeeded := func(p c.Program) bool { return slices.Contains(o.programs, p) }
+	isOfServer := slices.ContainsFunc([]c.Program{c.APIServer, c.Etcd, c.Kubelet, c.Runtime}, isNeeded)
+	isDown := slices.Contains(slices.Concat(notServing, restarts, failedProbes, kinds{c.FatalError}), o.Kind)
+	return (isOfServer && isDown) || o.Kind == c.BootstrapFailing || o.Kind == c.KubeletDown || o.Kind == c.RuntimeDown
 }
 
 func (o *observation) isOfComponent() bool {

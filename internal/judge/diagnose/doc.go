@@ -65,6 +65,7 @@
 //     installer's timeout).
 //   - An unclassified fatal line is the effect of a failed connection in the second before it (example: no route to etcd,
 //     and then "cluster join failed").
+//   - A pod that cannot reach the API server does not explain why that server, its etcd, its kubelet or its installer fails.
 //
 // A finding that the latency budget leads to (package bottleneck) explains the other delays, and none of them explains it.
 //
@@ -144,7 +145,7 @@
 // Without a confirmed cause, the summary quotes an error that the same process keeps logging, even one that ktriage does
 // not know. candidates lists up to four causes that were not ruled out, and nextCommand is the read-only command that
 // decides the most of them. Remedies labelled dangerous are then left out, as they are for a recurring problem; ktriage
-// explain CHECK still describes them.
+// explain CHECK still describes them. For a message, etcd is a candidate only if some finding at that time points at it.
 //
 // # Recent edits
 //

@@ -55,6 +55,8 @@ func (t *topology) test(e edge) Misfit {
 		return fits
 	case t.isLeaseOfStoppedLogger(e), e.effect.precedesExit(e.cause):
 		return OtherTime
+	case e.cause.isCutOffPod() && e.effect.keepsAPIServerDown():
+		return OtherKind
 	case e.cause.strays(e.effect), impact.Beyond(*e.cause.Finding, *e.effect.Finding):
 		return OtherPlace
 	case t.predates(e.effect, e.cause), !e.effect.Over() && t.superseded(e.cause), recursWithout(e), t.endedBefore(e), passesProbeAgain(e), outlastsCount(e):
