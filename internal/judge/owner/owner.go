@@ -1,10 +1,9 @@
 // Package owner finds the probable reason for a failure in the log of the program that is responsible for it.
 //
-// A pod, a unit or a component that fails is its own owner. A taint, a volume or a pod's network belongs to an add-on,
-// which is known by the name of its pod, container or file. The reason is the last new error of that log (logs.Tails),
-// which the catalogue need not know. An add-on's error does not count if it is from another node, or if the log has
-// since been silent for 10 minutes. A cluster can have several storage drivers, so unless somebody chose the log, the
-// failure must name the driver or the error must name the volume.
+// A pod, a unit or a component that fails is its own owner. Work that waits belongs to an add-on, which is known by the
+// name of its pod, container or file (addon_log.go). The reason is the last new error of that log (logs.Tails), which the
+// catalogue need not know. An add-on's error does not count if it is from another node, or if the log has since been
+// silent for 10 minutes.
 //
 // A Lease, a webhook, an APIService, a caBundle, a scheduling gate or a claim belongs to a controller that runs as a pod.
 // [Leads] says which to examine, and [Follow] puts what was found into the finding.
@@ -32,7 +31,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -42,37 +40,9 @@ import (
 	"github.com/ktriage/ktriage/collectors/logs"
 	"github.com/ktriage/ktriage/internal/analysis/impact"
 	"github.com/ktriage/ktriage/internal/judge/diagnose"
-	"github.com/ktriage/ktriage/internal/model/setup"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 )
-
-// An addOn does work that other objects wait for.
-type addOn struct {
-	title   string
-	names   func() *regexp.Regexp
-	fails   []c.Kind
-	taints  []string // that it removes
-	several bool     // a cluster may have more than one
-	perNode bool     // each of its pods serves its own node
-}
-
-var addOns = []addOn{
-	{
-		title: "the cloud controller manager", names: lazyregexp.New(`cloud-(controller|provider|node-manager)|\b(ccm|cpi)\b`),
-		fails: []c.Kind{c.NodeUninitialized, c.CloudResourcePending}, taints: []string{"node.cloudprovider.kubernetes.io/uninitialized"},
-	},
-	{
-		title: "the storage driver", names: lazyregexp.New(`csi\b|provisioner|longhorn-manager`), several: true,
-		fails:  []c.Kind{c.VolumeFailing, c.ClaimPending, c.CSIDriverMissing},
-		taints: []string{"ebs.csi.aws.com/agent-not-ready", "efs.csi.aws.com/agent-not-ready"},
-	},
-	{
-		title: "the network plugin", names: lazyregexp.New(`\b(calico-node|canal|cilium|flannel|weave-net|aws-node|kindnet|antrea-agent|kube-router|ovnkube-node)\b`),
-		perNode: true,
-		fails:   []c.Kind{c.CNINotReady, c.CNIFailing}, taints: []string{"node.cilium.io/agent-not-ready", "node.kubernetes.io/network-unavailable"},
-	},
-}
 
 // ownFailures are the conditions whose reason is in the log of what fails.
 var ownFailures = []c.Kind{
@@ -141,22 +111,21 @@ func (r reason) quoteIn(f *checks.Finding) {
 // reasonFor returns the last error of the owner of a problem's root, from the latest of its logs that has one.
 func reasonFor(p diagnose.Problem, all []logs.Log) (best reason, found bool) {
 	f := p.Root
-	if f.Has(c.Fatal) || p.Confidence == diagnose.Confirmed && p.Condition != c.CNINotReady { // the kubelet cannot tell why the plugin is missing
+	awaited, waits := awaitedBy(f)
+	// Neither the kubelet nor the scheduler can tell why a plugin is missing.
+	isSettled := p.Confidence == diagnose.Confirmed && p.Condition != c.CNINotReady && awaited.title != devicePlugin
+	if f.Has(c.Fatal) || isSettled {
 		return best, false
 	}
 	programs, node := diagnose.Locate(f)
 	own := slices.Contains(ownFailures, f.Observation.Kind) && (f.Observation.Blames == "" || slices.Contains(ownFailures, f.Observation.Blames))
-	awaited := slices.IndexFunc(addOns, func(a addOn) bool {
-		return slices.Contains(a.fails, f.Observation.Kind) || slices.Contains(a.fails, f.Observation.Blames) ||
-			slices.ContainsFunc(f.Values(c.Taint), func(key string) bool { return slices.Contains(a.taints, key) })
-	})
 	for i := range all {
 		for _, e := range all[i].LastErrors {
 			r := reason{LastError: e, log: &all[i]}
 			switch {
 			case own && r.on(node) && r.isOf(f, programs):
-			case awaited >= 0 && (!addOns[awaited].perNode || r.on(node)) && addOns[awaited].wrote(r, f):
-				r.addOn = addOns[awaited].title
+			case waits && (!awaited.perNode || r.on(node)) && awaited.wrote(r, f):
+				r.addOn = cmp.Or(awaited.title, "pod "+r.name())
 			default:
 				continue
 			}
@@ -206,30 +175,6 @@ func (r reason) isOf(f checks.Finding, programs []c.Program) bool {
 	}
 	unit := cmp.Or(f.Values(impact.Unit)...)
 	return unit == name || by.Daemon() && len(programs) == 1 && by == interpret.EmitterNamed(string(programs[0]))
-}
-
-var volumeName = lazyregexp.New(`\b(pvc|vol)-[0-9a-f][0-9a-f-]{7,}`)
-
-// wrote reports whether an error is a current one of the add-on that a finding waits for.
-func (a addOn) wrote(r reason, f checks.Finding) bool {
-	l := r.log
-	if l.Role != "" || slices.Contains(l.Emitters, string(interpret.Kubelet)) && r.Writer == "" || r.Writer == string(interpret.Kubelet) ||
-		l.Ready && l.Stopped || !l.Last.IsZero() && l.End().Sub(l.Last) > logs.EpisodeGap {
-		return false
-	}
-	named := a.names().MatchString(r.name() + " " + l.Container.Name)
-	if !a.several {
-		return named
-	}
-	said := setup.MentionsOf(f).String()
-	for _, e := range f.Evidence { // it has the whole message, of which a quotation can be a part
-		said += " " + e.Value
-	}
-	if volumes := volumeName().FindAllString(r.Text, -1); slices.ContainsFunc(volumes, func(v string) bool { return strings.Contains(said, v) }) {
-		return true
-	}
-	driver, _, _ := strings.Cut(strings.TrimPrefix(r.name(), "csi-"), "-")
-	return named && (l.Excerpt || strings.Contains(said, driver+".") || strings.Contains(said, "/"+driver))
 }
 
 // reportedBy reports whether a finding quotes the lines of the log that the error belongs to.
