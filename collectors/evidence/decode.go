@@ -269,6 +269,7 @@ func (e *Evidence) noteEmptyList(resource string, in *input) {
 	case "pods", "nodes", "namespaces", "leases", "services", "endpointslices", "serviceaccounts", "configmaps":
 	default:
 		e.emptyLists[resource] = in.doc.Command.Namespace == "" && !in.doc.Command.Filtered
+		e.savedEmpty[resource] = e.savedEmpty[resource] || in.file.name == resource+".yaml"
 	}
 }
 

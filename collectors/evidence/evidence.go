@@ -76,6 +76,7 @@ type Evidence struct {
 	stopped      map[string]bool        // by the first 12 digits of a container's ID
 	claimUsers   map[objectRef][]string // names of the pods that mount a claim
 	emptyLists   map[string]bool        // by resource
+	savedEmpty   map[string]bool        // those in the file that a check asks for, which no directory ties to a namespace
 	podless      []string               // the directories that hold an empty PodList
 	configMaps   map[string][]byte      // kubeadm's, reduced, by URL
 	salvaged     []logs.Log             // found in JSON or YAML of no known kind
@@ -157,7 +158,7 @@ func emptyEvidence(ctx context.Context, o Options) *Evidence {
 	e.listings, e.runs = map[repetition][]objectRef{}, map[objectRef]podRun{}
 	e.statusCount, e.configMaps = map[interpret.Emitter]int{}, map[string][]byte{}
 	e.decoder = jsontree.Decoder{Keep: allowlist.Keeps, Limit: maxObjectSize}
-	e.damaged = map[string]error{}
+	e.damaged, e.savedEmpty = map[string]error{}, map[string]bool{}
 	e.audit.Since, e.audit.Until = o.Since, o.Until
 	e.database = func(in *input) error { return e.readDatabase(ctx, o.Databases, in) }
 	if o.Distribution != "" {
@@ -210,6 +211,7 @@ func (e *Evidence) complete(files []File) (*Evidence, error) {
 	e.markCollectorErrors()
 	e.alignLeases()
 	e.endRecovered()
+	e.endOutdated()
 	e.resolveMessages()
 	e.recognise()
 	e.resolveHosts()

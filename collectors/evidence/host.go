@@ -18,7 +18,7 @@ import (
 // maxHostStates bounds what is kept of one file, and of all.
 const maxHostStates = 100_000
 
-// A hostState is what systemctl, df or free shows of one unit, one file system or a machine's memory, or what several of a node's pods show together.
+// A hostState is what a supervisor, df or free shows of one unit, one file system or a machine's memory, or what several of a node's pods show together.
 type hostState struct {
 	tool    interpret.Emitter
 	subject string // a later state of the same subject and node replaces this one
@@ -45,6 +45,7 @@ type hostReader struct {
 
 	status  *hostState // of the systemctl status that is being read
 	answers int        // lines of systemctl is-active so far
+	service serviceStatus
 	df      dfLayout
 	memory  memoryReport
 
@@ -127,6 +128,7 @@ func (h *hostReader) read(l *logline.Line) bool {
 			h.begin(strings.Clone(m[1]))
 		}
 	}
+	h.noteService(l, text)
 	return h.readUnit(l, text) || h.readDF(l, text) || h.readMemory(l, text)
 }
 

@@ -247,7 +247,7 @@ func (e *Evidence) memberList() *collectors.Reply {
 	return e.reply(b)
 }
 
-// needs are the namespaces without which a list of a kind tells nothing: who
+// needs are the namespaces without which a list over all namespaces tells nothing: who
 // has the leases of one application has not looked at the control plane's.
 var needs = map[string]string{"leases": "kube-system"}
 
@@ -272,7 +272,8 @@ func (e *Evidence) listing(ctx context.Context, path string) (*collectors.Reply,
 		ns, _, _ = strings.Cut(rest, "/")
 	}
 	all := e.candidates(kind, ns, q)
-	if len(all) == 0 && (e.bundled || !e.emptyLists[kind.Resource]) {
+	isSaved := e.hasSavedList(kind)
+	if len(all) == 0 && !isSaved && (e.bundled || !e.emptyLists[kind.Resource]) {
 		where := ""
 		if ns != "" {
 			where = " of the namespace " + ns
@@ -283,13 +284,15 @@ func (e *Evidence) listing(ctx context.Context, path string) (*collectors.Reply,
 	if plain == "/api/v1/pods" && query == "" {
 		must = "kube-system" // who wants all pods adds up what they take of the nodes
 	}
-	if must != "" && !slices.ContainsFunc(all, func(o *object) bool { return o.GetNamespace() == must }) {
+	if must != "" && ns == "" && !slices.ContainsFunc(all, func(o *object) bool { return o.GetNamespace() == must }) {
 		return nil, notHeld("%s of the namespace %s", kind.Resource, must).With(remedy)
 	}
 	r := e.reply(nil)
 	r.Body = objects.NewList(kind, e.copies(ctx, kind, all, selector, q.Get("fieldSelector")))
 	whole, namespaces := e.coverage(kind)
-	r.Partial, r.Complete = !whole, namespaces
+	if whole = whole || isSaved; !whole {
+		r.Partial, r.Complete = true, namespaces
+	}
 	if kind.Name == "Lease" {
 		at, ok := e.leasesAt()
 		if !ok {
