@@ -3,6 +3,8 @@ package nodes
 import (
 	_ "embed"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -10,6 +12,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/nodes"
 	"github.com/ktriage/ktriage/internal/analysis/timeline"
+	"github.com/ktriage/ktriage/internal/model/function"
 )
 
 //go:embed lease_stale.md
@@ -22,7 +25,7 @@ var LeaseStale = &checks.Check{
 	Title:     "every kubelet renews its lease",
 	Doc:       leaseStaleDoc,
 	Observes:  condition.NodeLeaseStale,
-	Needs:     append([]collectors.Any{nodes.Leases}, graceNeeds...),
+	Needs:     append([]collectors.Any{nodes.Leases, nodes.Conditions}, graceNeeds...),
 	Remedies: []checks.Remedy{
 		{Title: "show the lease", Command: `kubectl -n kube-node-lease get lease {node} -o yaml`, Risk: checks.ReadOnly},
 		{
@@ -76,4 +79,33 @@ func leaseStale(p *checks.Pass) {
 			timeline.Since(v, p.Now().Add(-b.Age))
 		}
 	}
+	if len(late) < h.All { // else no write may succeed, and the controller could not mark any node
+		reportUnmarked(p, h.Older(limit+takeover))
+	}
+}
+
+// takeover is how much later than the grace period a node may be marked. A new leader needs up to 15 seconds, and then gives
+// every node a whole grace period (kubernetes, pkg/controller/nodelifecycle, tryUpdateNodeHealth).
+const takeover = 2 * time.Minute
+
+// reportUnmarked blames the node lifecycle controller for the nodes that are still Ready long after their last heartbeat.
+func reportUnmarked(p *checks.Pass, late []nodes.Heartbeat) {
+	health, gap := checks.One(p, nodes.Conditions)
+	if gap != nil || health.Unreported > 0 || health.Failing > len(health.NotReady) {
+		return
+	}
+	marked := names(health.NotReady)
+	i := slices.IndexFunc(late, func(b nodes.Heartbeat) bool { return !slices.Contains(marked, b.Node) })
+	if i < 0 {
+		return
+	}
+	b := late[i]
+	v := p.Warn(collectors.Target{Component: collectors.Controllers},
+		"its node lifecycle controller has left node %s Ready, %s after the node's last heartbeat", b.Node, checks.Span(b.Age)).
+		Note(checks.NoteCaveat, "a node whose clock is that far behind looks the same").
+		SawAmount(nodes.Leases, b.Node, checks.SpanOf(b.Age), checks.SpanOf(grace(p)), graceSource).
+		Observes(condition.NotReconciled).On(condition.Controllers, "").With(condition.Queue, "node_lifecycle_controller").
+		Flag(condition.Inferred).Flag(condition.OthersRenewed).Flag(function.InPart).
+		OnlyRemedy(checks.Remedy{Title: "read the controller manager's log", Command: "{logs kube-controller-manager 1h}", Risk: checks.ReadOnly})
+	timeline.Since(v, p.Now().Add(grace(p)-b.Age))
 }
