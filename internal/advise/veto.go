@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/checks/effect"
 	"github.com/ktriage/ktriage/collectors/placement"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
@@ -49,6 +50,9 @@ var vetoes = []veto{
 	{review: whole(lastResort(advice.UsualValue))},
 	{review: whole(contest.whyUsualValueSuffices)},
 	{review: whole(lastResort(advice.Relief))},
+
+	// It cannot work now.
+	{review: contest.withoutQueriesToStoppedAPI},
 
 	// The evidence does not justify it.
 	{review: whole(contest.whyGuess), instead: contest.listSuspects},
@@ -161,6 +165,18 @@ func (k contest) withoutReopening(r Repair) (Repair, string) {
 		reopensNode := isObject && o.Resource == "node" && slices.ContainsFunc(o.Changes, reopens)
 		return reopensNode && k.run.Snapshot != nil && held()[o.Name].Name != ""
 	}), "the program that has closed the node is still at work"
+}
+
+// withoutQueriesToStoppedAPI rejects a look through kubectl if the problem is a message with which an API server exits.
+// The steps of a message do not know of that exit.
+func (k contest) withoutQueriesToStoppedAPI(r Repair) (Repair, string) {
+	isFailedStart := func(f checks.Finding) bool {
+		return f.Observation.Kind == condition.APINotReady && f.Has(condition.Fatal) && f.Status.Bad()
+	}
+	if !k.problem.Root.Observation.Logged || !slices.ContainsFunc(k.problem.Findings(), isFailedStart) || !k.run.readsFail() {
+		return r, ""
+	}
+	return r.Without(func(s advice.Step) bool { return s.Line.Kubectl.Shows() }), "kubectl needs the API server, which does not start"
 }
 
 // withoutDanger ends a repair before its first dangerous step, unless the cause is confirmed and present.

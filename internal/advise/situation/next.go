@@ -87,7 +87,7 @@ func (x Situation) probe(c diagnose.Candidate) (checks.Remedy, bool) {
 		r.Title, r.Command = "read the log of "+string(c.Entity.Program), "{logs "+string(c.Entity.Program)+"}"
 		// --logs reads only the control plane's pods.
 		noPod := at.Kind.Podless() || c.Entity.Program == condition.Etcd && (at.ExternalEtcd || at.Known[etcd.StoreMark] != "")
-		if !x.LogsRead && !onEveryNode && !at.OnNode && !noPod {
+		if !x.LogsRead && !onEveryNode && !at.OnNode && !noPod && !x.isOfFiles() {
 			r = checks.ReadLogs
 		}
 	}
@@ -110,12 +110,10 @@ func (x Situation) OverSSH(d diagnose.Problem, next advice.Step) (advice.Step, b
 // RunOverSSH returns the step that repeats the diagnosis with data from the nodes, if this run lacks that and could get it.
 // A run on a node lacks it only for the other nodes among those that are wanted.
 func (x Situation) RunOverSSH(wanted ...string) (advice.Step, bool) {
-	access, _ := cluster.HowReached.One(x.Snapshot)
 	local, away := host.Nodes.One(x.Snapshot)
 	hasSeenAll := away == nil && !slices.ContainsFunc(wanted, func(node string) bool { return node != local.Name })
 	noSSH := x.Kind.Managed() || x.Kind.Distribution == cluster.Talos
-	isOfFiles := access.Server == "" && away != nil
-	if (x.Merged && !x.NoHosts) || hasSeenAll || isOfFiles || noSSH {
+	if (x.Merged && !x.NoHosts) || hasSeenAll || x.isOfFiles() || noSSH {
 		return advice.Step{}, false
 	}
 	r := checks.Remedy{Title: "run ktriage again with data from the nodes, over SSH", Command: "ktriage doctor --ssh", Risk: checks.ReadOnly}
@@ -124,6 +122,13 @@ func (x Situation) RunOverSSH(wanted ...string) (advice.Step, bool) {
 		x.At.Known["hosts"] = strings.Join(x.knownHosts(), ",")
 	}
 	return x.Step(r)
+}
+
+// isOfFiles reports whether the run has seen neither an API server nor a node, so that no flag can make it see more.
+func (x Situation) isOfFiles() bool {
+	access, _ := cluster.HowReached.One(x.Snapshot)
+	_, away := host.Nodes.One(x.Snapshot)
+	return access.Server == "" && away != nil
 }
 
 // knownHosts returns the control-plane nodes of the last healthy run, or else the nodes of etcd's members.
