@@ -75,6 +75,21 @@ func (r reading) refusesStart() bool {
 	})
 }
 
+// unfilledCache returns the check that says why admission is not ready, or "". Admission waits for its informers, so that is
+// a list which keeps failing in the same process.
+func (r reading) unfilledCache() string {
+	if r.Entities["unready"] == "" {
+		return ""
+	}
+	for _, a := range readings(r.log, "") {
+		failsToList := a.Entry.Condition == condition.WatchFailing || (a.Operation != nil && a.Operation.Condition == condition.WatchFailing)
+		if failsToList && a.current() && a.Precision() >= condition.GivesReason && a.leadsUpTo(r.hit) {
+			return a.hit.ID
+		}
+	}
+	return ""
+}
+
 // leadsUpTo reports whether the process of an exit logged a hit until just before it.
 func (r reading) leadsUpTo(exit logs.Hit) bool {
 	h := r.hit

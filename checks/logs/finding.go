@@ -170,7 +170,7 @@ func observe(v *checks.Verdict, l *logs.Log, a assessment) {
 		v.Measure(condition.Latency, a.hit.Worst.Seconds())
 	}
 	v.With(condition.Follows, a.hit.Follows)
-	v.With(condition.Follows, a.exitCause())
+	v.With(condition.Follows, a.exitCause()).With(condition.Follows, a.unfilledCache())
 	if a.isEvent() && strings.HasPrefix(a.hit.Sample, "FailedCreate:") {
 		v.With(condition.Creator, a.hit.Object)
 	} else if names := interpret.ReplicaSetRejected.Find(a.hit.Sample); names != nil {

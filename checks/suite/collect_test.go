@@ -47,7 +47,8 @@ func (s savedFiles) run(t *testing.T, command string) {
 	case program != file:
 		s[file] = "I0310 11:59:00.000000 1 server.go:1] Serving\n"
 	case file == "etcd.metrics":
-		s[file] = "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 1\n"
+		s[file] = "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 1\n" +
+			"# TYPE process_open_fds gauge\nprocess_open_fds 10\n# TYPE process_max_fds gauge\nprocess_max_fds 1000\n"
 	case file == "kube-apiserver.metrics":
 		s[file] = "# TYPE apiserver_request_total counter\n" + `apiserver_request_total{code="200",resource="pods",verb="GET"} 1` + "\n" +
 			"# TYPE apiserver_storage_objects gauge\n" + `apiserver_storage_objects{resource="pods"} 1` + "\n"
@@ -70,7 +71,9 @@ func listOf(resources []string) string {
 			"serviceaccounts": {"default", "kube-system"}, "configmaps": {"default", "kube-system"},
 		}
 		for _, namespace := range namespaces[resource] {
-			items = append(items, fmt.Sprintf(`{"apiVersion": %q, "kind": %q, "metadata": {"name": "one", "namespace": %q}}`, k.APIVersion, k.Name, namespace))
+			const stored = `"uid": "1", "resourceVersion": "1", "creationTimestamp": "2026-03-01T00:00:00Z"` // which no manifest has
+			items = append(items, fmt.Sprintf(`{"apiVersion": %q, "kind": %q, "metadata": {"name": "one", "namespace": %q, %s}}`,
+				k.APIVersion, k.Name, namespace, stored))
 		}
 	}
 	return `{"apiVersion": "v1", "items": [` + strings.Join(items, ", ") + `], "kind": "List", "metadata": {}}`

@@ -42,11 +42,14 @@ var (
 // kubectl's List does not name the kinds of which it found none.
 func (e *Evidence) hasSavedList(k objects.Kind) bool {
 	return e.savedEmpty[k.Resource] || slices.ContainsFunc([]savedList{savedObjects, savedWebhooks}, func(list savedList) bool {
-		isMissing := func(resource string) bool {
-			certain, _ := objects.ForResource(resource)
-			return !slices.ContainsFunc(e.held(certain.APIVersion, certain.Name), func(o *object) bool { return o.listed && path.Base(o.file) == list.file })
-		}
-		return slices.Contains(list.optional, k.Resource) && !slices.ContainsFunc(list.certain, isMissing)
+		return slices.Contains(list.optional, k.Resource) && e.has(list)
+	})
+}
+
+func (e *Evidence) has(list savedList) bool {
+	return !slices.ContainsFunc(list.certain, func(resource string) bool {
+		k, _ := objects.ForResource(resource)
+		return !slices.ContainsFunc(e.held(k.APIVersion, k.Name), func(o *object) bool { return o.listed && path.Base(o.file) == list.file })
 	})
 }
 
@@ -115,7 +118,7 @@ func (e *Evidence) suggestions(withoutAPI bool) []suggestion {
 		podLog(cluster.RoleEtcd, collectors.Etcd, collectors.Leases),
 		etcdMetrics,
 		{"kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,services,endpointslices -A -o yaml >> " + savedWebhooks.file,
-			has("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"), about{collectors.Webhooks}},
+			has("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration") || e.has(savedWebhooks), about{collectors.Webhooks}},
 		podLog(cluster.RoleScheduler, collectors.Scheduler),
 		podLog(cluster.RoleControllers, collectors.Controllers),
 		{"kubectl get --raw /metrics >> kube-apiserver.metrics", len(e.bodiesOf(cluster.RoleAPIServer)) > 0,
