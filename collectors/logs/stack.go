@@ -4,11 +4,18 @@ import (
 	"strings"
 
 	"github.com/ktriage/ktriage/internal/parse/interpret"
+	"github.com/ktriage/ktriage/internal/parse/lazyregexp"
 	"github.com/ktriage/ktriage/internal/parse/logline"
 )
 
 // stackLines is how many lines may lie between a panic and its stack, or between two frames, such as a signal's details.
 const stackLines = 6
+
+// A structured line has its stack in one field. JSON escapes its line breaks, and klog's lines are joined with spaces.
+var (
+	escapedSpace = strings.NewReplacer(`\n`, " ", `\t`, " ")
+	inlineFrame  = lazyregexp.New(`(\S+\([^()]*\)) +\S+\.go:\d+`)
+)
 
 // An openStack is the last panic of a log, while its stack may still follow.
 type openStack struct {
@@ -23,9 +30,10 @@ func (r *Reader) notePanic(h *tracked, l *logline.Line) {
 		return
 	}
 	r.stack = openStack{hit: h, line: r.log.Lines}
-	if _, inline, ok := strings.Cut(l.Text, `[running]:\n`); ok { // a structured line has it in one field
-		for frame := range strings.SplitSeq(inline, `\n`) {
-			h.Stack.Add(frame)
+	if _, inline, ok := strings.Cut(l.Text, "[running]:"); ok {
+		inline, _, _ = strings.Cut(escapedSpace.Replace(inline), " goroutine ")
+		for _, frame := range inlineFrame().FindAllStringSubmatch(inline, -1) {
+			h.Stack.Add(frame[1])
 		}
 	}
 }

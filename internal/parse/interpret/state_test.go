@@ -48,7 +48,7 @@ func TestTypedEntriesIgnoreTheDisplayText(t *testing.T) {
 		check(logline.Line{State: &s}, want)
 	}
 	for _, m := range []Measurement{SlowFsync, SlowWrites, QueuedByAPF, UnitStopped, MemberStopped, UnitFailed, UnitStuck, DiskFull, DiskLow, DiskHigh, MemoryLow,
-		UnitRestarted, PodRestarts, LogRequestsFail} {
+		ServiceExits, UnitRestarted, PodRestarts, LogRequestsFail} {
 		check(logline.Line{Entry: string(m)}, string(m))
 	}
 	for _, m := range []Measurement{LargeEtcdRange, LargeAPIList, VersionNewer, VersionOlder, VersionOfTool, EtcdMinorSkipped, KubernetesMinorSkipped,
