@@ -105,9 +105,6 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 			Measure(condition.Objects, float64(h.Count)).Number("oldest", h.Oldest.Seconds()).
 			Measure(condition.Lasted, h.Oldest.Seconds()).With(condition.Owner, l.Kind+" "+h.Example)
 		describeExtent(v, l.Kind, h)
-		if isNew := h.Oldest > 0 && h.Oldest <= recentHold; h.SkipsWork || (isNew && h.Blocks == "") {
-			v.Flag(condition.Notable)
-		}
 		if rest := len(l.Held) - most; rest > 0 && i == most-1 {
 			v.Note(checks.NoteDetail, "other objects are held for %s, and are not listed", checks.Count(rest, "more reason"))
 		}
@@ -120,6 +117,10 @@ func held(p *checks.Pass, f *collectors.Fact[controllers.Loop], l controllers.Lo
 		}
 		if w.note != nil {
 			w.note(p, v, h)
+		}
+		isNew := h.Oldest > 0 && h.Oldest <= recentHold && !checks.Finding(*v).Has(condition.InGrace)
+		if h.SkipsWork || (isNew && h.Blocks == "") {
+			v.Flag(condition.Notable)
 		}
 		if h.Missing > 0 {
 			v.Measure(condition.Missing, float64(h.Missing)).Measure(condition.Blocked, float64(h.Missing))

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/controllers"
 	"github.com/ktriage/ktriage/collectors/leases"
+	"github.com/ktriage/ktriage/internal/analysis/timeline"
 )
 
 //go:embed terminating_pods.md
@@ -50,6 +51,7 @@ func blameFinalizer(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	}
 	v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer)
 	if h.Finalizer == batchv1.JobTrackingFinalizer { // a stopped pod has nothing else to wait for
+		timeline.Grace{Age: h.Oldest, Wait: controllers.RoutineHold}.Apply(v)
 		v.On(condition.Controllers, "").With(condition.Queue, "job").OnlyRemedy(tryRemoval, allowRemoval)
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/objects"
+	"github.com/ktriage/ktriage/internal/model/chrono"
 )
 
 // goneBy is how long past its grace period a deleted object may still be there (heuristic).
@@ -21,7 +22,7 @@ const goneBy = 5 * time.Minute
 // finalizedBy is how long the controller of a finalizer may take for a pod that has stopped (heuristic).
 const finalizedBy = time.Minute
 
-// longQueue is how many pods may keep a controller busy for longer than routineHold, at its default rate of 20 requests a second
+// longQueue is how many pods may keep a controller busy for longer than RoutineHold, at its default rate of 20 requests a second
 // beside its other work (heuristic).
 const longQueue = 100
 
@@ -38,7 +39,7 @@ var Deleted = unlessLarge(newLoopOf("deleted", "pods still Terminating after the
 			case len(o.Finalizers) > 0 && late > finalizedBy && hasStopped(o) && blocksReplacement(o):
 				h := l.hold(o, blockedByFinalizer(o)+", so its replacement is not created", late)
 				h.Bad, h.Finalizer, h.Missing = true, strings.Clone(o.Finalizers[0]), h.Count
-			case late > routineHold && hasStopped(o) && slices.Equal(o.Finalizers, []string{batchv1.JobTrackingFinalizer}):
+			case late >= chrono.Noticeable && hasStopped(o) && slices.Equal(o.Finalizers, []string{batchv1.JobTrackingFinalizer}):
 				h := l.hold(o, blockedByFinalizer(o)+", which the Job controller has not removed", late)
 				h.Bad, h.Finalizer = h.Count < longQueue, batchv1.JobTrackingFinalizer
 			case len(o.Finalizers) > 0 && !mayStillRun(o, allReady):

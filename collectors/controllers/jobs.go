@@ -81,7 +81,7 @@ var CronJobs = newLoop("cronjobs", "the CronJobs whose last times went by withou
 				l.NextDue[id(o)] = schedule.Next(since)
 			}
 			if o.Spec.ConcurrencyPolicy == batchv1.ForbidConcurrent && len(o.Status.Active) > 0 {
-				if due := schedule.Next(since); !due.IsZero() && now.Sub(due) > routineHold {
+				if due := schedule.Next(since); !due.IsZero() && now.Sub(due) > RoutineHold {
 					l.hold(o, "its Job "+o.Status.Active[0].Name+" is still active, and concurrencyPolicy is Forbid", now.Sub(due)).SkipsWork = true
 				}
 				return

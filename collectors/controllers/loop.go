@@ -70,15 +70,15 @@ func (l *Loop) hold(o objects.Object, by string, age time.Duration) *Held {
 	return h
 }
 
-// routineHold is how long a healthy controller often takes to act on an object (heuristic).
-const routineHold = 30 * time.Second
+// RoutineHold is how long a healthy controller often takes to act on an object (heuristic).
+const RoutineHold = 30 * time.Second
 
 // holdAfter is hold for something that usually ends within the patience.
 func (l *Loop) holdAfter(patience time.Duration, o objects.Object, by string, age time.Duration) *Held {
 	if age > patience {
 		return l.hold(o, by, age)
 	}
-	if age >= routineHold && age > l.Early.Oldest {
+	if age >= RoutineHold && age > l.Early.Oldest {
 		l.Early = Held{By: strings.Clone(by), Count: 1, Oldest: age, Example: id(o)}
 	}
 	return &Held{}

@@ -24,7 +24,7 @@ type Young struct {
 	After string `json:"after,omitempty"`
 	// IsLatestAttempt says that the work has met an error, and that its function has not been seen to work since.
 	IsLatestAttempt bool `json:"-"`
-	// DueIn is the rest of its grace period, if it has met an error and that period is at most a minute.
+	// DueIn is the rest of its grace period, if that is at most a minute, and it has met an error or has had no answer.
 	DueIn time.Duration `json:"-"`
 }
 
@@ -41,12 +41,17 @@ func youngWork(r Run, functions []function.Status) (out []Young) {
 		x.IsLatestAttempt = len(work.Quotes) > 0 && slices.ContainsFunc(functions, func(f function.Status) bool {
 			return f.State == function.Unknown && isAttemptAt(work.Finding, f.Name)
 		})
-		if left, isDueSoon := checks.Attachment[timeline.TimeLeft](work.Finding); isDueSoon && len(work.Quotes) > 0 {
+		if left, isDueSoon := checks.Attachment[timeline.TimeLeft](work.Finding); isDueSoon && (len(work.Quotes) > 0 || isUnanswered(work.Finding)) {
 			x.DueIn = time.Duration(left)
 		}
 		out = append(out, x)
 	}
 	return out
+}
+
+// isUnanswered reports whether work waits for something that its actor usually does within milliseconds.
+func isUnanswered(work checks.Finding) bool {
+	return work.Observation.Kind == condition.PodsNotScheduled || work.Observation.Kind == condition.FinalizerStuck
 }
 
 // isAttemptAt reports whether waiting work shows how one of the functions that create and start pods fares.

@@ -70,15 +70,19 @@ func (l *Loop) storedProblem(id string) (report.Problem, bool) {
 		return report.Problem{}, false
 	}
 	p, found := findNamed(l.Stored.Report, id)
-	printed := l.Stored.Route
-	for _, step := range p.Steps() {
-		for _, fix := range step.Fixes {
-			printed = printed.Join(fix.Route)
-		}
-	}
-	own := l.View.Route()
+	printed, own := l.Stored.Route.Join(routeOf(p)), l.View.Route()
 	hasPrintedRoutes := l.Stored.Route.Beyond(own).IsZero() && own.Beyond(printed).IsZero()
 	return p, found && isNamed(p, id) && len(p.Plans) > 0 && hasPrintedRoutes
+}
+
+// routeOf returns the routes that the steps of a problem take.
+func routeOf(p report.Problem) (route command.Route) {
+	for _, step := range p.Steps() {
+		for _, fix := range step.Fixes {
+			route = route.Join(fix.Route)
+		}
+	}
+	return route
 }
 
 // useRoute narrows the view to the route of a report. The other routes of the command are then only for the plan.
@@ -106,7 +110,7 @@ func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (
 	switch {
 	case !isSameCluster(before, rep):
 		return p, false, nil
-	case hasPlansOf(now, p, id):
+	case hasPlansOf(now, p, id) && routeOf(now).Beyond(routeOf(p).Join(l.allowed)).IsZero(): // or the printed command would be refused
 		p.Chosen, p.Plans = now.Chosen, now.Plans
 		before.Problems[slices.IndexFunc(before.Problems, func(stored report.Problem) bool { return stored.ID == p.ID })] = p
 	case !x.NeedsWindow || !holdsUnrepeated(p, now) || !x.StillFails(rep):

@@ -130,6 +130,20 @@ func TestAStoredPlanIsConfirmedWithTheAccessOfItsReport(t *testing.T) {
 	}
 }
 
+func TestAStoredPlanDoesNotGainARouteFromAShortLook(t *testing.T) {
+	const local = "manifest etcd --untab"
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(local)}, cure: local})
+	s, id := c.afterDoctor(t)
+	s.Diagnose = func(ctx context.Context, view run.DoctorOptions) (*report.Report, error) {
+		if c.faults[0].steps = []report.Remedy{step(local)}; view.Source.Window == glanceWindow { // it has not seen that this is the node
+			c.faults[0].steps[0].Fixes[0].Route = command.OverSSH("cp-1")
+		}
+		return c.diagnose(ctx, view)
+	}
+	s.expect(proof.Fixed, false)(s.Problem(t.Context(), id))
+	c.wantApplied(t, local)
+}
+
 func TestTheStoredPlanOfARateHoldsWhileItsProofFails(t *testing.T) {
 	const move = "etcd-move-leader --to cp-1 --etcd-via exec"
 	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step(move)}, cure: move, isRate: true})

@@ -189,7 +189,9 @@ func (l *Loop) nameNextProblem() {
 // after "New pods start". It then gets its cause.
 func (l *Loop) addHeadline(s *layout.Screen, p report.Problem) {
 	fixview.Headline(s, l.latest, p)
-	isOfProved := func(f function.Status) bool { return p.Impairs(f) && slices.Contains(l.success.proof.Functions, f.Name) }
+	isOfProved := func(f function.Status) bool {
+		return p.Impairs(f) && slices.Contains(l.success.proof.Functions, f.Name)
+	}
 	if l.success != nil && slices.ContainsFunc(l.latest.Functions, isOfProved) {
 		s.Row("Cause", layout.Sentence(p.Root().Headline()))
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/internal/analysis/addon"
 	"github.com/ktriage/ktriage/internal/analysis/drift"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/model/setup"
@@ -104,6 +105,14 @@ func isBesideSchedulersVerdict(x *pair) bool {
 	isVerdict := rootIs(c.PodsUnschedulable)(x) || x.failure.Root.Has(function.NoNodeFits)
 	isFlag := strings.HasPrefix(x.drift.Setting, "--") && x.drift.Setting != "--config"
 	return isVerdict && isFlag && slices.Equal(x.drift.Programs, []c.Program{c.Scheduler})
+}
+
+// isBesideOtherScheduler holds for a setting of a program, if the pods wait for another scheduler than kube-scheduler.
+// That name may be a profile which kube-scheduler's configuration has lost, unless its own workload was found at fault.
+func isBesideOtherScheduler(x *pair) bool {
+	root := &x.failure.Root
+	mayHaveLostProfile := len(root.Values(addon.Faulty)) == 0 && (x.drift.Setting == "--config" || !strings.HasPrefix(x.drift.Setting, "--"))
+	return len(root.Values(addon.Scheduler)) > 0 && isOfProgram(x) && !mayHaveLostProfile
 }
 
 // isInnocent holds if a change that no error names cannot cause the root, wherever and whenever it was made.

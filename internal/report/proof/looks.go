@@ -19,8 +19,9 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check { return x.checksWith
 // also rest on the node's other checks, which cost the API server nothing.
 func (x Proof) ChecksBefore(all []*checks.Check, p report.Problem) []*checks.Check {
 	more := checksOf(p)
+	isOfNode := p.Target.Component == collectors.Host || slices.ContainsFunc(p.Steps(), func(step report.Remedy) bool { return len(step.Nodes) > 0 })
 	for _, c := range all {
-		if c.Component == collectors.Host && p.Target.Component == collectors.Host {
+		if c.Component == collectors.Host && isOfNode {
 			more = append(more, c.ID)
 		}
 	}
