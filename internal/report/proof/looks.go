@@ -19,13 +19,18 @@ func (x Proof) Checks(all []*checks.Check) []*checks.Check { return x.checksWith
 // also rest on the node's other checks, which cost the API server nothing.
 func (x Proof) ChecksBefore(all []*checks.Check, p report.Problem) []*checks.Check {
 	more := checksOf(p)
-	isOfNode := p.Target.Component == collectors.Host || slices.ContainsFunc(p.Steps(), func(step report.Remedy) bool { return len(step.Nodes) > 0 })
 	for _, c := range all {
-		if c.Component == collectors.Host && isOfNode {
+		if c.Component == collectors.Host && x.ConcernsNodes(p) {
 			more = append(more, c.ID)
 		}
 	}
 	return x.checksWith(all, more)
+}
+
+// ConcernsNodes reports whether the proof's problem was seen on a node, or is repaired there.
+func (x Proof) ConcernsNodes(p report.Problem) bool {
+	isOnNode := func(step report.Remedy) bool { return step.Role == checks.Repair && len(step.Nodes) > 0 }
+	return p.Target.Component == collectors.Host || len(x.Viewpoints) > 0 || slices.ContainsFunc(p.Steps(), isOnNode)
 }
 
 // UnaffectedChecks returns the checks whose facts from before the repair are good enough to say what is left after it.
