@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -53,10 +54,21 @@ const (
 )
 
 // Preview implements [txn.Action]. One request that must not be signed refuses them all.
-func (r *Renewal) Preview(ctx context.Context) (_ []string, err error) {
-	if r.expired, err = r.readRequests(ctx); err != nil {
+// So does one that an earlier preview did not show.
+func (r *Renewal) Preview(ctx context.Context) ([]string, error) {
+	expired, err := r.readRequests(ctx)
+	if err != nil {
 		return nil, err
 	}
+	for _, request := range expired {
+		isSame := func(shown hostRequest) bool {
+			return shown.host == request.host && shown.Expired.Equal(request.Expired)
+		}
+		if len(r.expired) > 0 && !slices.ContainsFunc(r.expired, isSame) {
+			return nil, fmt.Errorf("the preview did not show the expired certificate of node %s; run the command again", request.Node)
+		}
+	}
+	r.expired = expired
 	hostOf := map[string]string{}
 	for _, request := range r.expired {
 		if other, isTaken := hostOf[request.Node]; isTaken {

@@ -81,6 +81,27 @@ func TestEachHostGetsItsOwnCertificateWhenItsTurnComes(t *testing.T) {
 	}
 }
 
+func TestACertificateThatExpiresDuringTheQuestionIsNotSigned(t *testing.T) {
+	c := &signingCluster{t: t}
+	r := c.renewal("w-1", "w-2")
+	ask, valid := r.Ask, "w-2"
+	r.Ask = func(ctx context.Context, host string) ([]byte, error) {
+		if host == valid {
+			return nil, txn.ErrNoChange
+		}
+		return ask(ctx, host)
+	}
+	for range 2 {
+		if _, err := r.Preview(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	valid = ""
+	if _, err := r.Preview(t.Context()); !strings.Contains(fmt.Sprint(err), "did not show the expired certificate of node w-2") {
+		t.Errorf("got %v, want a refusal of w-2", err)
+	}
+}
+
 func TestRefusedRenewals(t *testing.T) {
 	for want, hosts := range map[string][]string{
 		"w-9 is alive": {"w-1", "w-9"},
