@@ -23,16 +23,31 @@ func (c Case) recoverFromSurvivor() []Repair {
 		if !lacksQuorum || etcd.MarkedStore(f.Marks) != etcd.MarkedStore(c.subject.Finding.Marks) {
 			continue
 		}
-		for _, r := range c.repairsOf(f) {
-			step := r.First()
-			isElsewhere := len(step.Place.Nodes) == 1 && step.Place.Nodes[0] != c.subject.At.Value("node")
-			if restores(step) && step.CanBePasted() && isElsewhere {
-				evidence := "the member on " + step.Place.Nodes[0] + " still runs"
-				return []Repair{advice.NewRepair(advice.Grounds{Basis: advice.SurvivingMember, Evidence: evidence}, step)}
-			}
+		if repairs := upToRestoreElsewhere(c.repairsOf(f), c.subject.At.Value("node")); len(repairs) > 0 {
+			return repairs
 		}
 	}
 	return nil
+}
+
+// upToRestoreElsewhere returns the first restore from a node other than the damaged one. A repair by hand that came
+// before it and loses no data stays before it, such as starting a machine that is switched off.
+func upToRestoreElsewhere(repairs []Repair, damaged string) (chosen []Repair) {
+	i := slices.IndexFunc(repairs, func(r Repair) bool {
+		step := r.First()
+		return restores(step) && step.CanBePasted() && len(step.Place.Nodes) == 1 && step.Place.Nodes[0] != damaged
+	})
+	if i < 0 {
+		return nil
+	}
+	restore := repairs[i].First()
+	grounds := advice.Grounds{Basis: advice.SurvivingMember, Evidence: "the member on " + restore.Place.Nodes[0] + " still runs"}
+	for _, r := range repairs[:i] {
+		if step := r.First(); r.IsChange() && step.Line.Text == "" && !step.Line.Effect.LosesData() {
+			chosen = append(chosen, advice.NewRepair(grounds, step))
+		}
+	}
+	return append(chosen, advice.NewRepair(grounds, restore))
 }
 
 func restores(s advice.Step) bool { return isRepair(s) && s.Line.Effect == effect.Restore }

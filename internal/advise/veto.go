@@ -177,7 +177,9 @@ func (k contest) withoutQueriesToStoppedAPI(r Repair) (Repair, string) {
 	if !k.problem.Root.Observation.Logged || !slices.ContainsFunc(k.problem.Findings(), isFailedStart) || !k.run.readsFail() {
 		return r, ""
 	}
-	return r.Without(func(s advice.Step) bool { return s.Risk == checks.ReadOnly && strings.HasPrefix(s.Line.Text, "kubectl ") }), "kubectl needs the API server, which does not start"
+	return r.Without(func(s advice.Step) bool {
+		return s.Risk == checks.ReadOnly && strings.HasPrefix(s.Line.Text, "kubectl ")
+	}), "kubectl needs the API server, which does not start"
 }
 
 // withoutDanger ends a repair before its first dangerous step, unless the cause is confirmed and present.

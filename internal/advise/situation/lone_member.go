@@ -1,9 +1,9 @@
 package situation
 
 import (
-	"net"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
@@ -59,12 +59,11 @@ func (x Situation) isAboutLoneMember(e recovery.RunEvidence) bool {
 }
 
 // mayHaveUnlistedPeers reports whether the only known member may be the first of a larger cluster that still works. It
-// is stopped, its cluster's endpoint is not its own address, and the run has asked no API server but its own.
+// is stopped, its cluster's endpoint is not its own address, and the run has not asked that endpoint with valid credentials.
 func (x Situation) mayHaveUnlistedPeers(members roster, e recovery.RunEvidence) bool {
 	if len(members) != 1 || members[0].answers || members[0].hasProcess || e.Voters > 0 || e.Members > 1 {
 		return false
 	}
-	var node host.Node
 	var endpoint string
 	for _, view := range x.views() {
 		if record, _ := healthy.Given.One(view); recordedMembers(record) > 0 {
@@ -72,21 +71,15 @@ func (x Situation) mayHaveUnlistedPeers(members roster, e recovery.RunEvidence) 
 		}
 		n, away := host.Nodes.One(view)
 		if files, _ := host.Named.One(view); away == nil && n.Name == members[0].node && !staticetcd.IsOwnEndpoint(n, files) {
-			node, endpoint = n, files.Endpoint
+			endpoint = files.Endpoint
 		}
 	}
 	return endpoint != "" && !slices.ContainsFunc(x.views(), func(view *collectors.Snapshot) bool {
 		access, _ := cluster.HowReached.One(view)
 		server, err := url.Parse(access.Server)
-		return err == nil && server.Host != "" && (server.Host == endpoint || !isOwnServer(node, server))
+		hasExpired := func(end time.Time) bool { return !end.IsZero() && end.Before(view.At) }
+		return err == nil && server.Host == endpoint && !slices.ContainsFunc([]time.Time{access.ClientUntil, access.TokenUntil, access.CAUntil}, hasExpired)
 	})
-}
-
-// isOwnServer reports whether a URL leads straight to a node's API server.
-func isOwnServer(n host.Node, server *url.URL) bool {
-	name := server.Hostname()
-	isLoopback := name == "localhost" || net.ParseIP(name).IsLoopback()
-	return server.Port() == n.Port() && (isLoopback || name == n.Name || name == n.Advertised())
 }
 
 // comparesMembers reports whether a step only compares the hashes of the members' data.

@@ -62,17 +62,20 @@ func TestTheFirstNodeIsRestoredOnlyIfNoOtherMayWork(t *testing.T) {
 	}}
 	for name, tt := range map[string]struct {
 		endpoint, server string
+		clientUntil      time.Time
 		restores         bool
 	}{
-		"the endpoint is the node":      {own, "https://" + own, true},
-		"the same, with --node":         {own, "", true},
-		"the shared endpoint was asked": {shared, "https://" + shared, true},
-		"only its own server was asked": {shared, "https://" + own, false},
-		"the same, over loopback":       {shared, "https://127.0.0.1:6443", false},
-		"no server was asked":           {shared, "", false},
+		"the endpoint is the node":              {endpoint: own, server: "https://" + own, restores: true},
+		"the same, with --node":                 {endpoint: own, restores: true},
+		"the shared endpoint was asked":         {endpoint: shared, server: "https://" + shared, restores: true},
+		"the same, with an expired certificate": {endpoint: shared, server: "https://" + shared, clientUntil: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)},
+		"only its own server was asked":         {endpoint: shared, server: "https://" + own},
+		"the same, over loopback":               {endpoint: shared, server: "https://127.0.0.1:6443"},
+		"the same, by another name":             {endpoint: shared, server: "https://cp-1.example:6443"},
+		"no server was asked":                   {endpoint: shared},
 	} {
 		steps := restoreSteps(Run{Snapshot: answers{
-			host.NodeURL: node, host.FilesURL: host.Files{Endpoint: tt.endpoint}, "config:/cluster": cluster.Access{Server: tt.server},
+			host.NodeURL: node, host.FilesURL: host.Files{Endpoint: tt.endpoint}, "config:/cluster": cluster.Access{Server: tt.server, ClientUntil: tt.clientUntil},
 			host.DisksURL: host.Disks{Etcd: &host.EtcdData{Path: "/var/lib/etcd", Damage: "invalid database"}},
 		}.view(t)})
 		if runs(steps, "restore-runbook") != tt.restores || runs(steps, "ktriage doctor --kubeconfig /etc/kubernetes/admin.conf") == tt.restores {
