@@ -61,13 +61,14 @@ func blameFinalizer(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
 
 var (
 	tryRemoval = checks.Remedy{
-		Title:   "ask the API server whether it refuses the finalizer's removal, without changing the pod",
-		Command: `kubectl -n {ns} patch pod {obj} --dry-run=server --type=merge -p '{"metadata":{"finalizers":null}}'`,
+		Title:   "ask the API server whether it lets the Job controller remove the finalizer, without changing the pod",
+		Command: `kubectl -n {ns} patch pod {obj} --as=system:serviceaccount:kube-system:job-controller --dry-run=server --type=merge -p '{"metadata":{"finalizers":null}}'`,
 		Risk:    checks.ReadOnly,
 	}
 	allowRemoval = checks.Remedy{
 		Title: "limit the admission webhook or policy that refuses or changes that update to the operation CREATE",
-		If:    "the API server refuses the removal",
+		If:    "the error names an admission webhook or policy, or says that pod updates may not change a field",
+		Cost:  effect.Cost{GivesUp: "what that webhook or policy enforces on updates of pods, such as a change of the image"},
 		Risk:  checks.Disruptive,
 	}
 )

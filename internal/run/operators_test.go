@@ -264,6 +264,9 @@ func TestALogGetsNoPermissionGranted(t *testing.T) {
 	}) {
 		t.Errorf("got %+v, want an access review", steps)
 	}
+	if !slices.ContainsFunc(steps, func(r checks.Remedy) bool { return strings.Contains(r.If, "lack this permission") }) {
+		t.Errorf("got %+v, want a step for manifests that lack the permission", steps)
+	}
 }
 
 func TestAHoldersNamesakeIsNotFollowed(t *testing.T) {

@@ -229,6 +229,7 @@ func TestAPodOfACorrectedStatefulSetIsReplaced(t *testing.T) {
 	for name, tc := range map[string]struct {
 		revision, cpu string
 		partition     int
+		unready       int
 		isReplaced    bool
 	}{
 		"the template fits":                           {revision: "db-good", cpu: "1", isReplaced: true},
@@ -236,15 +237,44 @@ func TestAPodOfACorrectedStatefulSetIsReplaced(t *testing.T) {
 		"it has no request, so admission may add one": {revision: "db-good"},
 		"the pod has that template":                   {revision: "db-bad", cpu: "1"},
 		"a partition keeps that one":                  {revision: "db-good", cpu: "1", partition: 1},
+		"another pod holds up its creation":           {revision: "db-good", cpu: "1", unready: 1},
 	} {
 		set := fmt.Sprintf(`-- list kube:/apis/apps/v1/namespaces/shop/statefulsets?fieldSelector=metadata.name%%3Ddb --
 metadata: {name: db, namespace: shop}
 spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: %d}}, template: {spec: {%s}}}
-status: {updateRevision: %s}
-`, tc.partition, strings.Replace(requesting(tc.cpu), `cpu: ""`, "", 1), tc.revision)
+status: {updateRevision: %s, replicas: 3, readyReplicas: %d}
+`, tc.partition, strings.Replace(requesting(tc.cpu), `cpu: ""`, "", 1), tc.revision, 2-tc.unready)
 		got := allRemedies(t, clusterOf(twoWorkers(), db)+byName(db)+set, pods.Unschedulable)
 		if strings.HasPrefix(got, "delete the Pending pod db-0, so that StatefulSet db creates it") != tc.isReplaced {
 			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
+
+func TestANewImageOnAPodsClaimIsADecision(t *testing.T) {
+	const spec = `containers: [{name: app, image: %s, resources: {requests: {cpu: "%s"}}}], volumes: [{name: data, persistentVolumeClaim: {claimName: data-db-0}}]`
+	db := strings.NewReplacer("db-5d4c9b7c6d-x2x7z", "db-0", "pod-template-hash: 5d4c9b7c6d", "controller-revision-hash: db-bad",
+		"kind: ReplicaSet, name: db-5d4c9b7c6d", "kind: StatefulSet, name: db").Replace(pendingPod("db", fmt.Sprintf(spec, "db:1", "64"), cpuIsShort, 5*time.Minute))
+	const claim = `-- list kube:/api/v1/persistentvolumeclaims --
+metadata: {name: data-db-0, namespace: shop, annotations: {pv.kubernetes.io/bind-completed: "yes"}}
+spec: {volumeName: data}
+status: {phase: Bound}
+-- list kube:/api/v1/persistentvolumes --
+metadata: {name: data}
+`
+	for image, isDecision := range map[string]bool{"db:1": false, "db:2": true} {
+		set := `-- list kube:/apis/apps/v1/namespaces/shop/statefulsets?fieldSelector=metadata.name%3Ddb --
+metadata: {name: db, namespace: shop}
+spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {}}, template: {spec: {` + fmt.Sprintf(spec, image, "1") + `}}}
+status: {updateRevision: db-good}
+`
+		script := txtar.Parse([]byte(clusterOf(twoWorkers(), db) + byName(db) + claim + set))
+		r := Evaluate(t.Context(), Spec{
+			Source: capture.NewScript(operatorNow, 0, script), Started: operatorNow, Timeout: time.Minute, Checks: []*checks.Check{pods.Unschedulable},
+		})
+		step := remediesOf(r, first(t, r))[0]
+		if !strings.HasPrefix(step.Title, "delete the Pending pod db-0") || step.Cost.NeedsDecision() != isDecision {
+			t.Errorf("%s: got %+v", image, step)
 		}
 	}
 }

@@ -212,6 +212,10 @@ func (x controller) restoreAccess(d operator.Denial) []checks.Remedy {
 			" from the controller's own chart or manifests",
 		If:   "they grant this permission (a pod's log alone is no reason to grant one)",
 		Risk: checks.Disruptive,
+	}, {
+		Title: "install the roles from the release of that chart that is made for the image of " + x.Workload.String() + ", or go back to the earlier image",
+		If:    "your chart or manifests lack this permission, as when only the image was upgraded",
+		Risk:  checks.Disruptive,
 	}}
 	resource, subresource, _ := strings.Cut(d.Resource, "/")
 	format := "kubectl auth can-i %s %s --as=%s"

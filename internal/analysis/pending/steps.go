@@ -133,11 +133,15 @@ func (g Group) Undo(r Rollback) Change {
 }
 
 // Replace returns the change that deletes the example, so that its controller creates it from the current template.
-func (g Group) Replace() Change {
+func (g Group) Replace(givesClaimsToNewImage bool) Change {
 	s := subjectOf(g.pod)
 	c := decide("delete the Pending pod "+s.name+", so that "+s.holder()+" creates it from its current template",
 		evict(&edit.Eviction{Namespace: s.ns, Pods: []string{s.name}, IsOfUnscheduled: true}))
 	c.Harm, c.target, c.undoesRollout, c.Cost = fit.PodOnly, s.target(false), true, effect.Harmless
+	if givesClaimsToNewImage {
+		return c.givingUp("the way back to the earlier image, if the new one migrates the pod's data").
+			unless("the template's new image is not yet meant for this pod's data")
+	}
 	return c
 }
 

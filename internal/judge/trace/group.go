@@ -65,7 +65,7 @@ func (t *Tracer) withOrigin(g pending.Group, changes []pending.Change) []pending
 		return changes
 	}
 	if p.isOutdated(g) {
-		return append([]pending.Change{g.Replace()}, changes...)
+		return append([]pending.Change{g.Replace(p.givesClaimsToNewImage())}, changes...)
 	}
 	if r, ok := p.rollout(g); ok {
 		undo := g.Undo(pending.Rollback{

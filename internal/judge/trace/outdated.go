@@ -6,6 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ktriage/ktriage/internal/analysis/origin"
 	"github.com/ktriage/ktriage/internal/analysis/pending"
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
@@ -23,15 +24,28 @@ func (p *admitted) isOutdated(g pending.Group) bool {
 	own := p.Labels[appsv1.StatefulSetRevisionLabel]
 	isOfEarlierRevision := !slices.Contains([]string{"", set.Status.UpdateRevision}, own) && set.Status.UpdateRevision != ""
 	template := &set.Spec.Template.Spec
-	return isOfEarlierRevision && createsCurrentPods(set) && !p.mayBeBlockedByAddition(g, template) && bringsAllObstacles(g, template, &p.Spec)
+	// In order, the controller creates a pod only if those before it are ready. One that is not may also show that the template is broken.
+	wouldRecreate := set.Spec.PodManagementPolicy == appsv1.ParallelPodManagement || set.Status.ReadyReplicas >= set.Status.Replicas-1
+	return isOfEarlierRevision && createsCurrentPods(set) && wouldRecreate && !p.mayBeBlockedByAddition(g, template) && bringsAllObstacles(g, template, &p.Spec)
+}
+
+// givesClaimsToNewImage reports whether the current template of the pod's StatefulSet would run another image on the pod's claims.
+func (p *admitted) givesClaimsToNewImage() bool {
+	set, isRead := p.t.WorkloadOf(p.Pod).(*appsv1.StatefulSet)
+	hasClaim := slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
+	return isRead && hasClaim && slices.ContainsFunc(containers(&set.Spec.Template.Spec), func(c corev1.Container) bool {
+		return c.Image != container(&p.Spec, c.Name).Image
+	})
 }
 
 // mayBeBlockedByAddition reports whether an obstacle may be something that every pod has beside its template: the claims
-// of volumeClaimTemplates, an injected sidecar, or the default request of a LimitRange.
+// of volumeClaimTemplates, an injected sidecar or constraint, or the default request of a LimitRange.
 func (p *admitted) mayBeBlockedByAddition(g pending.Group, template *corev1.PodSpec) bool {
 	return slices.ContainsFunc(p.failures(g), func(f fit.Failure) bool {
 		if f.Resource == nil {
-			return f.Volume != nil
+			// The API server adds the values of matchLabelKeys to a pod's spread constraints.
+			hasSource := slices.ContainsFunc(p.failure(f), func(o origin.Origin) bool { return o.Kind != "" })
+			return f.Volume != nil || f.Spread != nil || hasSource
 		}
 		name := corev1.ResourceName(f.Resource.Name)
 		return slices.ContainsFunc(containers(&p.Spec), func(c corev1.Container) bool {
