@@ -63,7 +63,8 @@ var (
 	tryRemoval = checks.Remedy{
 		Title:   "ask the API server whether it lets the Job controller remove the finalizer, without changing the pod",
 		Command: `kubectl -n {ns} patch pod {obj} --as=system:serviceaccount:kube-system:job-controller --dry-run=server --type=merge -p '{"metadata":{"finalizers":null}}'`,
-		Risk:    checks.ReadOnly,
+		Risk:    checks.Safe,
+		Role:    checks.Inspect,
 	}
 	allowRemoval = checks.Remedy{
 		Title: "limit the admission webhook or policy that refuses or changes that update to the operation CREATE",

@@ -35,6 +35,7 @@ var rules = []struct {
 		`sysctl (.* )?(-w|-p|--system|\S+=\S*)`, `cp`, `mkdir`, `ionice`, `cpupower`, `modprobe`, `p?kill -CONT`,
 		`systemctl (start|enable)`, `ktriage (fix etcd-snapshot|capture)`, `kubeadm (upgrade plan|token create)`,
 		`crictl pull`, `talosctl etcd snapshot`, `(k3s|rke2) etcd-snapshot save`, `ktriage (fix .*--dry-run|etcd restore-runbook)`,
+		`kubectl patch .*--dry-run=server`, // it stores nothing, but calls admission webhooks
 	)},
 	{checks.ReadOnly, calls(
 		`awk|base64|cat|cmp|cut|diff|echo|grep|head|jq|sed|sha256sum|sleep|sort|tail|tr|uniq|wc|true|test|dirname`,
