@@ -37,9 +37,9 @@
 //
 // doctor waits up to a minute and looks again if a setting that the waiting work depends on was changed in the last 10
 // minutes. It does the same for a pod that has just become unschedulable, has had no scheduling attempt or keeps a Job's
-// finalizer, or if a pod has met an error and no other pod has got past that stage since. If etcd's disk stalls about once a minute or more often, it samples again for one whole
-// period. An explicit --window skips both. A running scheduler without a leader also counts as waiting for 100 seconds
-// after the start of the API server, because it must reconnect.
+// finalizer, or if a pod has met an error and no other pod has got past that stage since. If etcd's disk stalls about once
+// a minute or more often, it samples again for one whole period. An explicit --window skips both. A running scheduler
+// without a leader also counts as waiting for 100 seconds after the start of the API server, because it must reconnect.
 //
 // # Finding nodes without the API server
 //

@@ -72,9 +72,10 @@ func (s Spec) confirmTrouble(ctx context.Context, src collectors.Source, r Resul
 			again, names = append(again, f), append(names, f.Name())
 		}
 	}
-	c := collectors.Collect(ctx, src, s.Started, 0, collectors.Options{Known: r.Snapshot.Without(names...)}, again...)
+	trusted := r.Snapshot.Without(names...)
+	c := collectors.Collect(ctx, src, s.Started, 0, collectors.Options{Known: trusted}, again...)
 	s.Reuse.keep(c)
-	r.Snapshot = r.Snapshot.Without(names...).With(c.Snapshot)
+	r.Snapshot = trusted.With(c.Snapshot)
 	r.Findings = s.check(r.Snapshot, r.Checks).Findings
 	return r
 }

@@ -59,7 +59,7 @@ func awaitedBy(f checks.Finding) (a awaitedAddOn, waits bool) {
 	}
 	taints := startupTaint().FindAllString(named, -1)
 	domains := slices.Concat(taints, f.Values(addon.Gate), f.Values(c.Finalizer), f.Values(c.Webhook))
-	names := f.Values(addon.Provisioner)
+	names := slices.Concat(f.Values(addon.Provisioner), f.Values(addon.Scheduler))
 	switch devices := missingDevices(f); {
 	case is(c.NodeUninitialized, c.CloudResourcePending), slices.Contains(taints, "node.cloudprovider.kubernetes.io/uninitialized"):
 		a = awaitedAddOn{title: "the cloud controller manager", usual: cloudControllers}
@@ -70,8 +70,6 @@ func awaitedBy(f checks.Finding) (a awaitedAddOn, waits bool) {
 		names = append(names, driverName().FindAllString(messagesOf(f), -1)...)
 	case len(devices) > 0:
 		a, domains = awaitedAddOn{title: devicePlugin, usual: devicePlugins, several: true}, devices
-	case f.Marked("custom-scheduler"):
-		names = append(names, f.Target.Name)
 	}
 	for _, name := range domains {
 		domain, _, _ := strings.Cut(name, "/")
