@@ -127,6 +127,7 @@ func adminRenewalForm(fs *pflag.FlagSet) Reader {
 func restoreForm(fs *pflag.FlagSet) Reader {
 	r := new(SnapshotRestore)
 	fs.BoolVar(&r.DiscardsWrites, "discard-local-writes", false, "restore although the member has writes that the snapshot lacks")
+	fs.BoolVar(&r.DiscardsDamaged, DiscardDamagedFlag[2:], false, "give up a damaged database, but stop if the member has intact data that is newer")
 	fs.BoolVar(&r.SkipsIdentity, "skip-identity-check", false, "accept a snapshot that is not shown to belong to this cluster")
 	return func(args []string, _ string) (Action, error) {
 		if len(args) != 1 {

@@ -35,7 +35,8 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 	if err := x.selectNode(ctx, false); err != nil {
 		return err
 	}
-	runbook, err := x.Runbook(ctx, r.Snapshot, restore.Options{SkipIdentity: r.SkipsIdentity})
+	options := restore.Options{SkipIdentity: r.SkipsIdentity}
+	runbook, err := x.Runbook(ctx, r.Snapshot, options)
 	if err != nil {
 		return err
 	}
@@ -53,7 +54,8 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 		err := errors.New("this snapshot has already been restored here, so nothing was changed")
 		return usererr.Hint(err, "to restore it once more, first run: rm "+unfinished.RecordFile)
 	}
-	discardsWrites := r.DiscardsWrites || x.Getenv(restore.DiscardVariable) == "yes"
+	discardsAnyWrites := r.DiscardsWrites || x.Getenv(restore.DiscardVariable) == "yes"
+	discardsWrites := discardsAnyWrites || r.DiscardsDamaged && runbook.HasOnlyDamagedData()
 	fmt.Fprint(x.Stdout, restorePreview(runbook, discardsWrites))
 	switch {
 	case x.DryRun:
@@ -69,6 +71,12 @@ func (x *Fixer) restoreSnapshot(ctx context.Context, r *edit.SnapshotRestore) er
 	}
 	if err := admit.Lock(ctx); err != nil {
 		return err
+	}
+	if discardsWrites && !discardsAnyWrites && !x.Yes { // someone may have repaired the database while the question was open
+		if runbook, err = x.Runbook(ctx, r.Snapshot, options); err != nil {
+			return err
+		}
+		discardsWrites = runbook.HasOnlyDamagedData()
 	}
 	if err := session.RunRestore(ctx, blocks, discardsWrites, x.Stdout); err != nil {
 		return txn.Failed(err)

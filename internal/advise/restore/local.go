@@ -35,6 +35,7 @@ func (r *Runbook) LocalBlocks() ([]Block, error) {
 	for i, s := range steps {
 		// Every run begins at step 1, so step 2 has to lead on to an interrupted step 3.
 		script := strings.Replace(s.script, swapBegunScript, "[ -d \"$staged\"/member ] || exit 0\n", 1)
+		script = strings.Replace(script, ` "discard=$discard"`, "", 1) // the consent holds only for this run
 		if i == 0 {
 			script = forgetConsentScript + script
 		}

@@ -290,6 +290,19 @@ func TestADamagedDatabaseIsGivenUpOnlyWithConsent(t *testing.T) {
 	n.bash(true, "export "+DiscardVariable+"=yes\n"+r.script(steps[0].script, n.e.Node.Peer))
 }
 
+func TestAMemberThatAnswersHasMoreThanDamagedData(t *testing.T) {
+	r := newNode(t).print()
+	if r.HasOnlyDamagedData() {
+		t.Error("an intact database counts as damaged")
+	}
+	if r.Files.Damage = "the file is missing"; !r.HasOnlyDamagedData() {
+		t.Error("the missing database of a stopped member does not count")
+	}
+	if r.Views = []recovery.View{{ID: "a", Quorum: true, Members: records("a")}}; r.HasOnlyDamagedData() {
+		t.Error("the data of a running member would be given up")
+	}
+}
+
 func TestAWALWithoutItsDatabaseIsGivenUpOnlyWithConsent(t *testing.T) {
 	for name, tt := range map[string]struct{ change, damage string }{
 		"missing":                     {`rm snap/db`, "the file is missing"},
@@ -420,6 +433,8 @@ func TestOnlyTheRestoreOfOneMemberRunsLocally(t *testing.T) {
 	}
 	n.bash(true, "printf 200 >my*/member/snap/db; export "+DiscardVariable+"=yes\n"+blocks[0].Script)
 	n.bash(false, blocks[0].Script) // a later run has no consent to lose those writes
+	n.bash(true, "export "+DiscardVariable+"=yes\n"+blocks[0].Script)
+	n.paste(n.print(), -2) // nor has a printed runbook that continues it
 	n.bash(true, "printf 90 >my*/member/snap/db\n"+blocks[0].Script)
 	n.bash(true, blocks[1].Script)
 	n.bash(false, strings.Replace(blocks[2].Script, "\nmark 3\n", "\nfalse\n", 1))

@@ -47,6 +47,12 @@ var steps = []step{
 // DiscardVariable, if it is "yes" in the operator's shell, lets the steps replace newer data.
 const DiscardVariable = "KTRIAGE_DISCARD_LOCAL_WRITES"
 
+// HasOnlyDamagedData reports whether the node's database is damaged, and its member cannot serve the data either.
+func (r *Runbook) HasOnlyDamagedData() bool {
+	_, answers := r.ViewOf(r.Node.Peer)
+	return r.Files.Damage != "" && !answers
+}
+
 // goneVariable lists the addresses of former members that now belong to another cluster.
 const goneVariable = "KTRIAGE_REUSED_ADDRESSES"
 

@@ -11,8 +11,8 @@ import (
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/host"
-	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // withFoundSnapshot fills in the snapshot of a restore with the newest one on the finding's node. It returns any other
@@ -42,7 +42,7 @@ func (x Situation) withFoundSnapshot(r checks.Remedy) (checks.Remedy, command.Pl
 		if x.LoneMember != nil && x.IsConfirmed && !found.Incomplete {
 			r.Command, r.Risk = "{restore-alone}", checks.Dangerous
 			if disks, _ := host.Storage.One(view); disks.Etcd != nil && disks.Etcd.Damage != "" { // it cannot be compared
-				r.Command += " " + recovery.DiscardFlag
+				r.Command += " " + edit.DiscardDamagedFlag
 			}
 		} else {
 			r.Title = "print the commands that " + r.Title
