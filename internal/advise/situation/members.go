@@ -35,8 +35,7 @@ type sighting struct {
 	fault       string
 	// lossMeasured is set if the run itself found its data to be lost, and lossReported if a message or an exit says so.
 	lossMeasured, lossReported bool
-	// isAbandoned is set if it never started, or its Node was deleted.
-	isAbandoned bool
+	neverStarted, nodeDeleted  bool
 }
 
 func (s *sighting) isCalled(names ...string) bool {
@@ -50,10 +49,12 @@ func (s *sighting) state() recovery.MemberState {
 		m.State = recovery.DataLost
 	case s.answers, s.hasProcess:
 		m.State = recovery.Running
-	case s.isAbandoned:
+	case s.neverStarted:
 		m.State = recovery.DataLost
-	case s.fault != "":
+	case s.fault != "": // it still has its data, even if its Node was deleted
 		m.State = recovery.Blocked
+	case s.nodeDeleted:
+		m.State = recovery.DataLost
 	case s.lacksSSH && s.isMissed && !s.hostAnswers:
 		m.State = recovery.Vanished
 	}
@@ -158,7 +159,7 @@ func (x Situation) addListed(members *roster, view *collectors.Snapshot) {
 	for _, m := range list.Members {
 		address := routes.Host(m.Peer)
 		if !m.Started { // it may be a second record of a running member's machine
-			*members = append(*members, &sighting{name: m.Name, address: address, isLearner: m.Learner, isAbandoned: true})
+			*members = append(*members, &sighting{name: m.Name, address: address, isLearner: m.Learner, neverStarted: true})
 			continue
 		}
 		s := members.find(m.Name) // several members can share an address
@@ -177,7 +178,7 @@ func (x Situation) addListed(members *roster, view *collectors.Snapshot) {
 // withoutRepeatedRecords keeps one of the records that several views have of an unstarted member.
 func (r roster) withoutRepeatedRecords() (kept roster) {
 	for _, s := range r {
-		if !slices.ContainsFunc(kept, func(other *sighting) bool { return s.isAbandoned && other.name == s.name }) {
+		if !slices.ContainsFunc(kept, func(other *sighting) bool { return s.neverStarted && other.name == s.name }) {
 			kept = append(kept, s)
 		}
 	}
@@ -192,7 +193,7 @@ func (x Situation) addPeers(members *roster, view *collectors.Snapshot) {
 		s.answers = s.answers || peer.Failed == ""
 		s.isMissed = s.isMissed || peer.Failed != ""
 		s.hostAnswers = s.hostAnswers || interpret.HasClass(peer.Failed, "port-closed")
-		s.isAbandoned = s.isAbandoned || s.name == ""
+		s.neverStarted = s.neverStarted || s.name == ""
 	}
 }
 
@@ -263,7 +264,7 @@ func (s *sighting) note(f checks.Finding) {
 	if o.State != condition.Present || o.Ended() {
 		return
 	}
-	s.isAbandoned = s.isAbandoned || checks.HasAttachment[etcdchecks.NodeDeleted](f)
+	s.nodeDeleted = s.nodeDeleted || checks.HasAttachment[etcdchecks.NodeDeleted](f)
 	switch {
 	case showsLoss(f, o.Kind):
 		s.lossMeasured = s.lossMeasured || !o.Logged

@@ -16,6 +16,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/capture"
 	"github.com/ktriage/ktriage/collectors/cluster"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/internal/advise/recovery"
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 )
 
@@ -112,6 +113,14 @@ func TestAMachineThatMayBeUpHasNotVanished(t *testing.T) {
 		}
 		if steps := restoreSteps(run); runs(steps, "restore-runbook") != tt.hasVanished {
 			t.Errorf("%s: got %+v", name, steps)
+		}
+	}
+}
+
+func TestADeletedNodeDoesNotHideWhatStopsItsMember(t *testing.T) {
+	for fault, want := range map[string]recovery.State{"": recovery.DataLost, "node-certificates": recovery.Blocked} {
+		if got := (&sighting{name: "cp-2", nodeDeleted: true, fault: fault}).state().State; got != want {
+			t.Errorf("with the fault %q: got %v, want %v", fault, got, want)
 		}
 	}
 }
