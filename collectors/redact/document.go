@@ -20,6 +20,9 @@ const (
 // Document is Bytes that also masks what Quote does, in the parts of a file that are quoted text.
 // The IDs, digests and public keys in its other fields stay, so that it replays.
 func (r *Redactor) Document(b []byte, syntax Syntax) []byte {
+	if syntax == PlainText {
+		b = []byte(withoutColours(string(b)))
+	}
 	b = r.Bytes(r.Custom(b, syntax))
 	switch syntax {
 	case PlainText:
