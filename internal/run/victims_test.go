@@ -228,10 +228,12 @@ func TestAPodOfACorrectedStatefulSetIsReplaced(t *testing.T) {
 		"kind: ReplicaSet, name: db-5d4c9b7c6d", "kind: StatefulSet, name: db").Replace(pendingPod("db", requesting("64"), cpuIsShort, 5*time.Minute))
 	for name, tc := range map[string]struct {
 		revision, cpu string
+		selector      string
 		partition     int
 		unready       int
 		isReplaced    bool
 	}{
+		"its selector matches no node":                {revision: "db-good", cpu: "1", selector: "pool: none"},
 		"the template fits":                           {revision: "db-good", cpu: "1", isReplaced: true},
 		"it is too large as well":                     {revision: "db-good", cpu: "32"},
 		"it has no request, so admission may add one": {revision: "db-good"},
@@ -241,9 +243,9 @@ func TestAPodOfACorrectedStatefulSetIsReplaced(t *testing.T) {
 	} {
 		set := fmt.Sprintf(`-- list kube:/apis/apps/v1/namespaces/shop/statefulsets?fieldSelector=metadata.name%%3Ddb --
 metadata: {name: db, namespace: shop}
-spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: %d}}, template: {spec: {%s}}}
+spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: %d}}, template: {spec: {nodeSelector: {%s}, %s}}}
 status: {updateRevision: %s, replicas: 3, readyReplicas: %d}
-`, tc.partition, strings.Replace(requesting(tc.cpu), `cpu: ""`, "", 1), tc.revision, 2-tc.unready)
+`, tc.partition, tc.selector, strings.Replace(requesting(tc.cpu), `cpu: ""`, "", 1), tc.revision, 2-tc.unready)
 		got := allRemedies(t, clusterOf(twoWorkers(), db)+byName(db)+set, pods.Unschedulable)
 		if strings.HasPrefix(got, "delete the Pending pod db-0, so that StatefulSet db creates it") != tc.isReplaced {
 			t.Errorf("%s: got\n%s", name, got)

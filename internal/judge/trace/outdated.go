@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -11,8 +12,8 @@ import (
 	"github.com/ktriage/ktriage/internal/model/fit"
 )
 
-// isOutdated reports whether an unschedulable pod is of an earlier revision of its StatefulSet, whose current template has
-// none of the pod's obstacles on some node. The controller waits for such a pod for ever.
+// isOutdated reports whether an unschedulable pod is of an earlier revision of its StatefulSet, whose current template
+// fits on some node. The controller waits for such a pod for ever.
 func (p *admitted) isOutdated(g pending.Group) bool {
 	if g.Turn != pending.Unschedulable || g.Pod().Owner.Kind != "StatefulSet" {
 		return false
@@ -26,7 +27,16 @@ func (p *admitted) isOutdated(g pending.Group) bool {
 	template := &set.Spec.Template.Spec
 	// In order, the controller creates a pod only if those before it are ready. One that is not may also show that the template is broken.
 	wouldRecreate := set.Spec.PodManagementPolicy == appsv1.ParallelPodManagement || set.Status.ReadyReplicas >= set.Status.Replicas-1
-	return isOfEarlierRevision && createsCurrentPods(set) && wouldRecreate && !p.mayBeBlockedByAddition(g, template) && bringsAllObstacles(g, template, &p.Spec)
+	return isOfEarlierRevision && createsCurrentPods(set) && wouldRecreate && !p.mayBeBlockedByAddition(g, template) && g.FitsWith(template, p.injectedSelector())
+}
+
+// injectedSelector returns the part of the pod's nodeSelector that has another source than its template.
+func (p *admitted) injectedSelector() map[string]string {
+	injected := maps.Clone(p.Spec.NodeSelector)
+	maps.DeleteFunc(injected, func(key, _ string) bool {
+		return !slices.ContainsFunc(p.selector(key), func(o origin.Origin) bool { return o.Kind != "" })
+	})
+	return injected
 }
 
 // givesClaimsToNewImage reports whether the current template of the pod's StatefulSet would run another image on the pod's claims.

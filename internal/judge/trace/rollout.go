@@ -85,13 +85,10 @@ func (p *admitted) isRollingOut(g pending.Group) bool {
 
 // explainsAll reports whether the rollout has brought all that keeps the pod off one of the nodes.
 func (r rollout) explainsAll(g pending.Group) bool {
-	return bringsAllObstacles(g, &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec)
-}
-
-// bringsAllObstacles reports whether all that keeps the pod off one of the nodes is in one spec, and not in another.
-func bringsAllObstacles(g pending.Group, without, with *corev1.PodSpec) bool {
-	isInBoth := func(f fit.Failure) bool { return changedConstraint(f, without, with) == "" }
-	return slices.ContainsFunc(g.Candidates(), func(n fit.Group) bool { return !slices.ContainsFunc(n.Failures, isInBoth) })
+	isOlder := func(f fit.Failure) bool {
+		return changedConstraint(f, &r.from.Spec.Template.Spec, &r.to.Spec.Template.Spec) == ""
+	}
+	return slices.ContainsFunc(g.Candidates(), func(n fit.Group) bool { return !slices.ContainsFunc(n.Failures, isOlder) })
 }
 
 func (r rollout) origin(g pending.Group) origin.Origin {
