@@ -52,7 +52,7 @@ func blameFinalizer(p *checks.Pass, v *checks.Verdict, h controllers.Held) {
 	v.Observes(condition.FinalizerStuck).With(condition.Finalizer, h.Finalizer)
 	if h.Finalizer == batchv1.JobTrackingFinalizer { // a stopped pod has nothing else to wait for
 		timeline.Grace{Age: h.Oldest, Wait: controllers.RoutineHold}.Apply(v)
-		v.On(condition.Controllers, "").With(condition.Queue, "job").OnlyRemedy(tryRemoval, allowRemoval)
+		v.On(condition.Controllers, "").With(condition.Queue, "job").Flag(condition.Inferred).OnlyRemedy(tryRemoval, allowRemoval)
 		return
 	}
 	namespace, _, _ := strings.Cut(h.Example, "/")

@@ -59,6 +59,8 @@ type Hook struct {
 	CAManager string
 	// ExemptsControlPlane is set if it has the match condition of ktriage fix, which Conditions does not count.
 	ExemptsControlPlane bool
+	// ExemptsJobController is set if it has the one that lets the Job controller update pods.
+	ExemptsJobController bool
 }
 
 // Target is the hook's configuration as a thing that is judged: "kubectl get"
@@ -119,9 +121,12 @@ func Of(o objects.Object) []Hook {
 
 func (h Hook) with(conditions []admissionv1.MatchCondition) Hook {
 	for _, c := range conditions {
-		if c.Name == kube.ControlPlaneExemption {
+		switch c.Name {
+		case kube.ControlPlaneExemption:
 			h.ExemptsControlPlane = true
-		} else {
+		case kube.JobControllerExemption:
+			h.ExemptsJobController = true
+		default:
 			h.Conditions++
 		}
 	}

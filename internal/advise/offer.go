@@ -41,6 +41,7 @@ const (
 	networkToken
 	etcdIsBack
 	jobQueue
+	heldUpdate
 	relatedController
 	faultyController
 	resourceTaker
@@ -66,6 +67,7 @@ var FindingRules = []FindingRule{
 	Run.offerBottleneckRelief,
 	Run.offerControllerRepair,
 	Run.offerEndOfEdit,
+	Run.offerExemption,
 	Run.offerInstalledNetwork,
 	Run.offerIntruderStop,
 	Run.offerNewNetworkToken,
@@ -88,7 +90,7 @@ var replacements = []struct {
 }{
 	{
 		by: []source{
-			pendingPods, installedNetwork, networkToken, etcdIsBack, jobQueue, faultyController, isolatedMember, unfinishedEdit,
+			pendingPods, installedNetwork, networkToken, etcdIsBack, jobQueue, heldUpdate, faultyController, isolatedMember, unfinishedEdit,
 			editedService,
 		},
 		replaces: func(source, checks.Remedy) bool { return true },

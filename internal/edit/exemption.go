@@ -17,9 +17,20 @@ const notOfControlPlane = `request.resource.group != 'coordination.k8s.io' && !(
 
 // Exemption returns the change that [ExemptControlPlane] stands for.
 func Exemption(webhook string) Change {
+	return addMatchCondition(webhook, kube.ControlPlaneExemption, notOfControlPlane)
+}
+
+// ExemptJobController returns the change that lets the Job controller's updates of pods bypass a webhook.
+// With those, it only removes its finalizer, or adopts or releases a pod.
+func ExemptJobController(webhook string) Change {
+	const isOtherRequest = `request.operation != "UPDATE" || request.resource.resource != "pods" || request.userInfo.username != "` + kube.JobController + `"`
+	return addMatchCondition(webhook, kube.JobControllerExemption, isOtherRequest)
+}
+
+func addMatchCondition(webhook, name, expression string) Change {
 	return Change{
 		Op:    Append,
 		Name:  "webhooks[name=" + webhook + "].matchConditions",
-		Value: fmt.Sprintf("{name: %s, expression: %q}", kube.ControlPlaneExemption, notOfControlPlane),
+		Value: fmt.Sprintf("{name: %s, expression: %q}", name, expression),
 	}
 }

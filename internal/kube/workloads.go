@@ -31,3 +31,9 @@ const DefaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
 // ControlPlaneExemption is the name of the match condition with which ktriage fix exempts the control plane from a webhook.
 const ControlPlaneExemption = "exempt-control-plane"
+
+// JobControllerExemption is the name of the match condition that lets the Job controller's updates of pods bypass a webhook.
+const JobControllerExemption = "exempt-job-controller"
+
+// JobController is the user name of the Job controller, if kube-controller-manager uses ServiceAccount credentials.
+const JobController = "system:serviceaccount:kube-system:job-controller"

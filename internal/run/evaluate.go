@@ -110,6 +110,8 @@ type Spec struct {
 
 	// Probe is that of a live run with --probe, and else nil.
 	Probe *Probe
+	// DryRuns answers the requests of package dryrun. It is nil unless the run is live, and may write.
+	DryRuns collectors.Source
 
 	NoFollowUp                  bool // read no log that the user did not ask for
 	UpgradeTo                   int  // see Job

@@ -110,6 +110,9 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	}
 	if o.Live != nil {
 		spec.EtcdStore = o.Live.EtcdStore
+		if j.plansReverts || o.prober != nil {
+			spec.DryRuns = dryRuns(o.Live.RESTConfig)
+		}
 	}
 	if j.recorder != nil {
 		spec.Recorder = j.recorder

@@ -20,6 +20,7 @@ func (s Spec) origins(ctx context.Context, r Result) Result {
 	ctx, cancel := s.bound(ctx, followUpTimeout)
 	defer cancel()
 	t := s.tracer(ctx, r.Snapshot)
+	r = annotate.TraceFinalizers(s.judge(), r, t, s.dryRunner(ctx))
 	r.Pending = pending.Read(r.Snapshot, pending.ReadSchedulers(r.Snapshot), nil, -1)
 	r.Origins = map[diagnose.Hop][]origin.Origin{}
 	for _, p := range r.Diagnosis.Problems {

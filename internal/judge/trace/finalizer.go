@@ -1,46 +1,101 @@
 package trace
 
 import (
+	"net/http"
 	"slices"
-	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ktriage/ktriage/checks"
-	c "github.com/ktriage/ktriage/checks/condition"
+	"github.com/ktriage/ktriage/collectors/controllers"
+	"github.com/ktriage/ktriage/collectors/objects"
 	"github.com/ktriage/ktriage/collectors/webhooks"
+	"github.com/ktriage/ktriage/internal/analysis/dryrun"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
 )
 
-// finalizer names the webhooks that see the update with which a stopped pod loses its finalizer. One that adds to the
-// pod's spec makes that update invalid. Only the audit log records whether one did.
-func (t *Tracer) finalizer(f checks.Finding) (found []origin.Origin) {
-	if f.Observation.Kind != c.FinalizerStuck || f.Subject.Kind != c.RefPod {
+// A HeldUpdate is attached to the finding about a stopped pod that keeps a finalizer.
+type HeldUpdate struct {
+	// Suspects are the webhooks and policies that may refuse the removal of the finalizer, or make it invalid.
+	Suspects []Suspect
+	// DryRun is the answer to that update, or nil.
+	DryRun *dryrun.Answer
+}
+
+// A Suspect sees an update.
+type Suspect struct {
+	Origin origin.Origin
+	Hook   *webhooks.Hook // nil for a policy
+}
+
+func (s Suspect) mutates() bool { return s.Hook == nil || s.Hook.Kind == webhooks.Mutating }
+
+// OnlyHook returns the webhook that is the only suspect, or nil.
+func (u HeldUpdate) OnlyHook() *webhooks.Hook {
+	if len(u.Suspects) != 1 {
 		return nil
 	}
-	pod, exists := t.get(podKind, f.Subject.Namespace, f.Subject.Name).(*corev1.Pod)
-	if !exists {
-		return nil
+	return u.Suspects[0].Hook
+}
+
+// Update finds what can hold up the removal of a finalizer from a pod. The answer to its dry run may be nil.
+func (t *Tracer) Update(namespace, name, finalizer string, answer *dryrun.Answer) HeldUpdate {
+	u := HeldUpdate{DryRun: answer}
+	pod := t.Pod(namespace, name)
+	if pod == nil {
+		return u
 	}
 	p := &admitted{Pod: pod, t: t}
-	seesUpdate := func(h webhooks.Hook) bool {
-		return h.Takes("", "pods", admissionv1.Update) && p.selectedBy(h.Namespaces, h.Objects)
-	}
-	for _, k := range []kind{mutatingWebhooks, validatingWebhooks} {
+	u.Suspects = slices.DeleteFunc(p.seeUpdates(), func(s Suspect) bool { return answer != nil && !s.mayHaveGiven(*answer) })
+	for i, s := range u.Suspects {
+		o := &u.Suspects[i].Origin
+		o.Possible = answer == nil || len(u.Suspects) > 1
 		verb := "refuse"
-		if k == mutatingWebhooks {
+		if s.mutates() && (answer == nil || answer.Code == http.StatusUnprocessableEntity) {
 			verb = "change"
 		}
-		for _, o := range t.list(k, "", "").items {
-			hooks := webhooks.Of(o)
-			if i := slices.IndexFunc(hooks, seesUpdate); i >= 0 {
-				x := webhook(k, o, hooks[i].Name, "")
-				x.Possible = true
-				x.Effect = "may " + verb + " the update that removes the finalizer " + strings.Join(pod.Finalizers, ", ") + " from " + p.id()
-				found = append(found, x)
+		if o.Effect = verb + "s"; o.Possible {
+			o.Effect = "may " + verb
+		}
+		o.Effect += " the update that removes the finalizer " + finalizer + " from " + p.id()
+	}
+	return u
+}
+
+// mayHaveGiven reports whether the suspect can explain the answer to a dry run.
+func (s Suspect) mayHaveGiven(a dryrun.Answer) bool {
+	switch by, name := controllers.Classify(a.Message); by {
+	case controllers.ByWebhook:
+		return s.Hook != nil && s.Hook.Name == name
+	case controllers.ByPolicy: // its status is also Invalid
+		return false
+	}
+	return a.Code == http.StatusUnprocessableEntity && s.mutates()
+}
+
+// seeUpdates returns the webhooks and mutating policies that match an update of the pod. CEL conditions are assumed to match.
+func (p *admitted) seeUpdates() (found []Suspect) {
+	list := func(k kind) []objects.Object { return p.t.list(k, "", "").items }
+	for _, k := range []kind{mutatingWebhooks, validatingWebhooks} {
+		for _, o := range list(k) {
+			for _, h := range webhooks.Of(o) {
+				if h.Takes("", "pods", admissionv1.Update) && p.selectedBy(h.Namespaces, h.Objects) && !h.ExemptsJobController {
+					found = append(found, Suspect{Origin: webhook(k, o, h.Name, ""), Hook: &h})
+				}
 			}
 		}
+	}
+	for _, policy := range p.mutatingPolicies(admissionv1.Update, list) {
+		found = append(found, Suspect{Origin: policy})
+	}
+	return found
+}
+
+// suspectsOfUpdate returns the newest of the objects that may hold up the update which a finding waits for.
+func suspectsOfUpdate(f checks.Finding) (found []origin.Origin) {
+	update, _ := checks.Attachment[HeldUpdate](f)
+	for _, s := range update.Suspects {
+		found = append(found, s.Origin)
 	}
 	return newestFirst(found)[:min(len(found), maxMutators)]
 }

@@ -69,24 +69,30 @@ func (p *admitted) mutators() (found []origin.Origin, missed []string) {
 			}
 		}
 	}
+	found = append(found, p.mutatingPolicies(admissionv1.Create, list)...)
+	return found, missed
+}
+
+// mutatingPolicies returns those of the listed policies that are bound to an operation on the pod.
+func (p *admitted) mutatingPolicies(op admissionv1.OperationType, list func(kind) []objects.Object) (found []origin.Origin) {
 	policies := list(mutatingPolicy)
 	if len(policies) == 0 {
-		return found, missed
+		return nil
 	}
 	bindings := list(mutatingBinding)
 	for _, policy := range policies {
 		i := slices.IndexFunc(bindings, func(o objects.Object) bool {
 			b := o.(*admissionv1.MutatingAdmissionPolicyBinding)
-			return b.Spec.PolicyName == policy.GetName() && p.matches(b.Spec.MatchResources)
+			return b.Spec.PolicyName == policy.GetName() && p.matches(b.Spec.MatchResources, op)
 		})
-		if i >= 0 && p.matches(policy.(*admissionv1.MutatingAdmissionPolicy).Spec.MatchConstraints) {
+		if i >= 0 && p.matches(policy.(*admissionv1.MutatingAdmissionPolicy).Spec.MatchConstraints, op) {
 			found = append(found, newestFirst([]origin.Origin{
 				mutatingPolicy.origin(policy, "spec", ""),
 				mutatingBinding.origin(bindings[i], "spec", "of policy "+policy.GetName()),
 			})[0])
 		}
 	}
-	return found, missed
+	return found
 }
 
 func (p *admitted) selectedBy(namespaces, pods labels.Selector) bool {
@@ -94,13 +100,13 @@ func (p *admitted) selectedBy(namespaces, pods labels.Selector) bool {
 	return pods.Matches(labels.Set(p.Labels)) && (ns == nil || namespaces.Matches(labels.Set(ns.GetLabels())))
 }
 
-func (p *admitted) matches(m *admissionv1.MatchResources) bool {
+func (p *admitted) matches(m *admissionv1.MatchResources, op admissionv1.OperationType) bool {
 	if m == nil {
 		return true
 	}
 	takes := func(r admissionv1.NamedRuleWithOperations) bool {
 		h := webhooks.Hook{Rules: []admissionv1.RuleWithOperations{r.RuleWithOperations}}
-		return h.Takes("", "pods", admissionv1.Create) &&
+		return h.Takes("", "pods", op) &&
 			(len(r.ResourceNames) == 0 || slices.Contains(r.ResourceNames, p.Name))
 	}
 	return (len(m.ResourceRules) == 0 || slices.ContainsFunc(m.ResourceRules, takes)) &&

@@ -55,7 +55,7 @@ func (t *Tracer) Problem(p diagnose.Problem, groups []pending.Group) []origin.Or
 		if first = chrono.EarlierKnown(first, since); object == nil {
 			object = t.attributes(f)
 		}
-		found = slices.Concat(found, object, t.manifests(f, p.Condition), t.finalizer(f))
+		found = slices.Concat(found, object, t.manifests(f, p.Condition), suspectsOfUpdate(f))
 	}
 	switch p.Condition {
 	case c.SeatsExhausted, c.RequestsQueued, c.LeaseRequestsQueued, c.APFRejecting,
