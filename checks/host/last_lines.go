@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks/internal/reason"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/host"
+	"github.com/ktriage/ktriage/collectors/lastwords"
 	"github.com/ktriage/ktriage/internal/analysis/program"
 	"github.com/ktriage/ktriage/internal/parse/interpret"
 	"github.com/ktriage/ktriage/internal/parse/logline"
@@ -62,8 +63,11 @@ func interpretOrQuote(writer, message string) reason.Reason {
 	return r
 }
 
-// lastLine quotes the end of a log that has no known error.
+// lastLine quotes the end of a log that has no known error. A stack trace or a usage text can follow the line that says why.
 func lastLine(lines []string) reason.Reason {
+	if fatal := (lastwords.Tail{Lines: lines}).Died(); fatal != "" {
+		return reason.Reason{Quote: reason.Verbatim(fatal)}
+	}
 	return reason.Reason{Quote: quoteLine(lines[len(lines)-1]), Caveat: "the quoted line is only the last one in the log, and may not be the cause"}
 }
 

@@ -14,6 +14,11 @@ import (
 func (Judge) askOwners(r Result) Result {
 	if seen, gap := logs.Seen.One(r.Snapshot); gap == nil {
 		r.Findings = owner.Explain(r.Findings, r.Diagnosis.Problems, seen.Logs)
+		r.Findings = owner.QuoteRepeated(r.Findings, r.Diagnosis.Problems, seen.Logs)
+	}
+	if r.Logs != nil {
+		read, _ := logs.Seen.One(r.Logs.Snapshot)
+		r.Findings = owner.QuoteRepeated(r.Findings, r.Diagnosis.Problems, read.Logs)
 	}
 	if r.Operators != nil {
 		r.Findings = owner.Follow(r.Snapshot, r.Findings, r.Diagnosis.Problems, *r.Operators)

@@ -2,6 +2,7 @@ package run
 
 import (
 	"bytes"
+	stdcmp "cmp"
 	"context"
 	"fmt"
 	"io"
@@ -30,6 +31,8 @@ import (
 type stage struct {
 	*capture.Capture
 	log string // of every pod; forbidden if empty
+	// logged is for how long the pods have repeated that line. Zero is five minutes.
+	logged time.Duration
 
 	mu    sync.Mutex
 	asked []string // the logs that were requested
@@ -63,7 +66,7 @@ func (s *stage) Fetch(ctx context.Context, r collectors.Request) (*collectors.Re
 		return nil, collectors.Gapf(collectors.Forbidden, "cannot get pods/log")
 	}
 	var body strings.Builder
-	for ago := 5 * time.Minute; ago >= 0; ago -= 3 * time.Second {
+	for ago := stdcmp.Or(s.logged, 5*time.Minute); ago >= 0; ago -= 3 * time.Second {
 		at := s.Meta.StartedAt.Add(-ago)
 		fmt.Fprintf(&body, "%s E%s       1 %s\n", at.Format(time.RFC3339Nano), at.Format("0102 15:04:05.000000"), s.log)
 	}
@@ -127,6 +130,18 @@ func TestFollowUpFindsTheCauseInTheLog(t *testing.T) {
 	for _, url := range s.asked {
 		if !strings.Contains(url, "/kube-scheduler-") {
 			t.Errorf("read the log of a healthy component: %s", url)
+		}
+	}
+}
+
+func TestAnUnexplainedFailureQuotesTheErrorThatBeganWithIt(t *testing.T) {
+	const unknown = "the sprocket is out of alignment"
+	for logged, isQuoted := range map[time.Duration]bool{30 * time.Second: true, 30 * time.Minute: false} {
+		s := newStage(t, "postmortems/pm1-kcm-stale-ca")
+		s.log, s.logged = `gears.go:7] "Cannot go on" err="`+unknown+`"`, logged
+		got := first(t, evaluateTwice(t, s.spec()))
+		if strings.Contains(got.Summary, "out of alignment") != isQuoted {
+			t.Errorf("after %s of that error, got %s: %s", logged, got.Check, got.Summary)
 		}
 	}
 }

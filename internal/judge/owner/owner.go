@@ -3,7 +3,8 @@
 // A pod, a unit or a component that fails is its own owner. Work that waits belongs to an add-on, which is known by the
 // name of its pod, container or file (addon_log.go). The reason is the last new error of that log (logs.Tails), which the
 // catalogue need not know. An add-on's error does not count if it is from another node, or if the log has since been
-// silent for 10 minutes.
+// silent for 10 minutes. In a live run, a problem that nothing explains quotes the error that its program has repeated
+// since it began (repeated.go).
 //
 // A Lease, a webhook, an APIService, a caBundle, a scheduling gate or a claim belongs to a controller that runs as a pod.
 // [Leads] says which to examine, and [Follow] puts what was found into the finding.
