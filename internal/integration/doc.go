@@ -13,6 +13,9 @@
 //   - A harmless flag, label or object in a capture changes neither the first problem nor the command that repairs it.
 //   - Everyday trouble, such as a Pending pod or a dead webhook that fails open, changes neither the first problem of an
 //     incident of the control plane nor its plan. testdata/background has the objects of each trouble.
+//   - Nor does such trouble come before pods that have begun to wait at least ten minutes after it.
+//   - Without the check or the catalogue's entry that has found a cause, the first problem still quotes the same error. It is about
+//     the same actor, or the one that the cause stops directly. That must hold for four fifths of the captures.
 //   - With a later, healthy capture, the problem is listed as gone, or as unseen if that is of another cluster.
 //   - Scrambled wording and misleading object names change no cause, confidence, order or step.
 //

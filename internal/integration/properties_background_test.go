@@ -81,21 +81,26 @@ func addingTrouble(t *testing.T, name string) func(*rand.Rand, incident, baselin
 		default: // only its age tells it from the trouble
 			ages = []time.Duration{threeDays}
 		}
-		members := membersOf(in.captures[0])
-		node := firstNode(members)
-		if node == "" {
-			return in, "the API server lists a node"
-		}
-		objects := troubleOf(t, name, was().StartedAt, ages[r.IntN(len(ages))], node)
-		if why := whyIncomplete(members, objects); why != "" {
-			return in, why
-		}
-		in.rewritten = withObjects(members, objects)
-		if slices.Equal(members, in.rewritten) {
-			return in, "it has a list to add that to"
-		}
-		return in, ""
+		return withTrouble(t, in, name, was().StartedAt, ages[r.IntN(len(ages))])
 	}
+}
+
+// withTrouble adds the objects of a trouble to a capture that was made at a time.
+func withTrouble(t *testing.T, in incident, name string, now time.Time, age time.Duration) (incident, precondition) {
+	members := membersOf(in.captures[0])
+	node := firstNode(members)
+	if node == "" {
+		return in, "the API server lists a node"
+	}
+	objects := troubleOf(t, name, now, age, node)
+	if why := whyIncomplete(members, objects); why != "" {
+		return in, why
+	}
+	in.rewritten = withObjects(members, objects)
+	if slices.Equal(members, in.rewritten) {
+		return in, "it has a list to add that to"
+	}
+	return in, ""
 }
 
 // addingRepairedFault gives a scheduler that works three crashes, of which the last was two minutes before the incident.

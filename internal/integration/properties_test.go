@@ -168,7 +168,7 @@ type reported struct {
 	Also, Symptoms                                           []struct{ Check string }
 	Check, Condition, Target, State, Status, Summary, Impact string
 	FirstSeen, LastSeen                                      time.Time
-	Remedies, Steps                                          []json.RawMessage
+	Remedies, Steps, Victims                                 []json.RawMessage
 	FailsOpen                                                bool
 	subject                                                  string // the object or instance, but never a file
 }

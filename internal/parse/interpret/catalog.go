@@ -150,6 +150,8 @@ type Entry struct {
 	Wordings  []Wording
 	Remedies  []Remedy
 	Yes, No   []string
+	// IsOff makes the entry match nothing. Tests set it to see how a message is reported that the catalogue does not know.
+	IsOff bool
 
 	say                                    string
 	settings                               []string

@@ -215,7 +215,7 @@ func (s *Scanner) match(by Emitter, raw string) (topics Topics) {
 		t := triggers[id]
 		e := t.entry
 		switch at, last := t.pattern.index(lower), len(s.matches)-1; {
-		case at == nil:
+		case at == nil, e.IsOff:
 		case t.clears:
 			s.cleared = append(s.cleared, Match{Entry: e, Entities: t.pattern.capture(text, at, nil)})
 		case last >= 0 && s.matches[last].Entry == e:
