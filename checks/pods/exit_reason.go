@@ -58,6 +58,8 @@ func exitReason(p *checks.Pass) {
 		case cannotStart(i):
 			reportStartError(p, i, is)
 		case at < 0:
+		case i.Ready && isLogGone(ended[at].Gap):
+			p.Nothing(ended[at].Target, "it is Ready again, and the kubelet no longer has the log of the container that exited")
 		case ended[at].Gap != nil:
 			p.Unknown(ended[at].Target, ended[at].Gap)
 		default:
@@ -70,6 +72,13 @@ func exitReason(p *checks.Pass) {
 		p.OK(all, "no container of %s exited in the last %s",
 			checks.Count(len(is), "control-plane pod"), checks.Span(lastwords.Recently))
 	}
+}
+
+// isLogGone reports whether the kubelet has answered that it has no such container, as after its sandbox was removed.
+// Source: k8s.io/kubernetes, pkg/kubelet/server, getContainerLogs. The gap may be nil.
+func isLogGone(gap *collectors.Gap) bool {
+	const badRequest = 400
+	return gap != nil && gap.HTTPStatus == badRequest
 }
 
 // startErrors maps the waiting reasons of a container that never ran to their conditions.
