@@ -14,7 +14,7 @@ func reportDamage(p *checks.Pass, n host.Node) (isDamaged bool) {
 	if data == nil || data.Damage == "" {
 		return false
 	}
-	rebuild := rebuildFromPeers
+	rebuild := RebuildFromPeers
 	rebuild.Cost = effect.Harmless
 	restore := checks.Remedy{Title: "verify a snapshot and print its restore runbook", Command: "{restore-runbook}", Risk: checks.Safe}
 	v := p.Critical(roleTarget(p, host.Etcd), "not running: the bbolt database file in %s is corrupt", data.Path).

@@ -60,7 +60,8 @@ var (
 		Risk:    checks.Safe, Where: effect.Node, Effect: effect.EditManifest,
 		Cost: effect.Cost{Confined: true, Undo: "move the manifest back"},
 	}
-	rebuildFromPeers = checks.Remedy{
+	// RebuildFromPeers replaces the data of the node's etcd member.
+	RebuildFromPeers = checks.Remedy{
 		Title:  "rebuild the etcd member from the other members; the command shows its plan first",
 		Action: command.ReplaceMember(), When: effect.QuorumHolds,
 		Risk: checks.Disruptive, Where: effect.Node,
@@ -115,7 +116,7 @@ func etcdDataLost(p *checks.Pass) {
 	if data := withoutWAL(n, disks); isStoppedJoiner(n, m, data, p.Now()) {
 		p.Critical(t, "data is missing from %s, so the member cannot rejoin its cluster by itself", data.Path).
 			Saw(host.Storage, "WAL files", "none", "", "").With(condition.Role, string(host.Etcd)).With(condition.Path, data.Path).
-			Observes(condition.MembershipMismatch).OnlyRemedy(findData, rebuildFromPeers, bringData)
+			Observes(condition.MembershipMismatch).OnlyRemedy(findData, RebuildFromPeers, bringData)
 		return
 	}
 	peers, _ := checks.One(p, host.Peers)

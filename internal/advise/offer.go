@@ -32,6 +32,7 @@ const (
 	comparedSetting
 	rejectedPods
 	ownFinding
+	deadMember
 	slowLeader
 	slowMember
 	failingBackend
@@ -75,6 +76,7 @@ var FindingRules = []FindingRule{
 	Run.offerOfCheck,
 	Run.offerPodStart,
 	Run.offerQueueRepair,
+	Run.offerRebuild,
 	Run.offerReconnect,
 	Run.offerRejoin,
 	Run.offerTakerRelief,

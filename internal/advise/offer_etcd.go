@@ -2,11 +2,15 @@ package advise
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	etcdchecks "github.com/ktriage/ktriage/checks/etcd"
+	hostchecks "github.com/ktriage/ktriage/checks/host"
 	"github.com/ktriage/ktriage/internal/advise/repair"
+	"github.com/ktriage/ktriage/internal/advise/situation"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/judge/bottleneck"
@@ -54,6 +58,20 @@ func (Run) offerReconnect(f checks.Finding) []offer {
 		Title:  "restart kube-apiserver, so that it connects at once instead of in about two minutes",
 		Action: &edit.File{Kind: edit.RestartComponent, Name: string(condition.APIServer)}, On: node, Risk: checks.Disruptive,
 	}})
+}
+
+// offerRebuild is for a member that cannot start with the data that it has, whichever error it gives.
+// The check's own rebuild stays, since it can have a condition.
+func (r Run) offerRebuild(f checks.Finding) []offer {
+	rebuilds := func(remedy checks.Remedy) bool {
+		template, isTemplate := remedy.Action.(*command.Template)
+		return strings.HasPrefix(remedy.Command, "{"+command.ReplaceMember().Word+"}") || isTemplate && template.Word == command.ReplaceMember().Word
+	}
+	hasOwn := slices.ContainsFunc(r.offerOfCheck(f), func(o offer) bool { return slices.ContainsFunc(o.remedies, rebuilds) })
+	if hasOwn || !situation.ShowsDeadMember(f) {
+		return nil
+	}
+	return deadMember.offers([]checks.Remedy{hostchecks.RebuildFromPeers})
 }
 
 // offerRejoin is for a member that is cut off from a cluster which has a leader.

@@ -288,6 +288,18 @@ func showsLoss(f checks.Finding, k condition.Kind) bool {
 	return slices.Contains(lostData, k) && isAboutEtcd(f) && !isVague && !mayBeOfAnother && !isOnlyUnmounted(f, k)
 }
 
+// ShowsDeadMember reports whether a finding is about an etcd member that exits, because its data is damaged or its cluster
+// does not accept it.
+func ShowsDeadMember(f checks.Finding) bool {
+	o := f.Observation
+	programs, _ := diagnose.Locate(f)
+	exits := f.Has(condition.Fatal) || (!o.Logged && f.Has(condition.Failure))
+	isLoss := func(k condition.Kind) bool {
+		return (k == condition.DataCorrupt || k == condition.MembershipMismatch) && showsLoss(f, k)
+	}
+	return slices.Equal(programs, []condition.Program{condition.Etcd}) && exits && !o.Ended() && (isLoss(o.Kind) || isLoss(o.Blames))
+}
+
 // isOnlyUnmounted reports whether a member lacks its data because of a flag, and so has it again once that is corrected.
 func isOnlyUnmounted(f checks.Finding, k condition.Kind) bool {
 	return k == condition.DataLost && len(f.Values(condition.FlagName)) > 0
