@@ -382,7 +382,9 @@ func valueField(s string, from, to int) int {
 	if byteAt(s, i) == ',' {
 		i++
 	}
-	i = skipSpace(s, i)
+	if i = skipSpace(s, i); strings.HasPrefix(s[i:], "+") || strings.HasPrefix(s[i:], "-") { // a line of a diff
+		i = skipSpace(s, i+1)
+	}
 	if i += quoteLength(s, i); !hasPrefixFold(s[i:], "value") {
 		return 0
 	}

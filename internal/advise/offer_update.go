@@ -29,7 +29,7 @@ func (Run) offerExemption(f checks.Finding) []offer {
 		Title:  "exempt the Job controller's updates of pods from the webhook " + hook.Name,
 		Action: &edit.Object{Resource: hook.Kind, Name: hook.Config, Owner: hook.Owner, Changes: []edit.Change{edit.ExemptJobController(hook.Name)}},
 		Risk:   checks.Disruptive,
-		Cost:   effect.Cost{Undo: effect.Journal},
+		Cost:   effect.Cost{Undo: effect.Journal, GivesUp: "that webhook's checks when the Job controller removes its finalizer, or adopts or releases a pod"},
 	}
 	if update.DryRun != nil {
 		return heldUpdate.offers([]checks.Remedy{exemption})

@@ -23,7 +23,9 @@ func Exemption(webhook string) Change {
 // ExemptJobController returns the change that lets the Job controller's updates of pods bypass a webhook.
 // With those, it only removes its finalizer, or adopts or releases a pod.
 func ExemptJobController(webhook string) Change {
-	const isOtherRequest = `request.operation != "UPDATE" || request.resource.resource != "pods" || request.userInfo.username != "` + kube.JobController + `"`
+	// Without --use-service-account-credentials, the controller has the user of kube-controller-manager.
+	const isOtherRequest = `request.operation != "UPDATE" || request.resource.resource != "pods" || ` +
+		`!(request.userInfo.username in ["` + kube.JobController + `", "system:kube-controller-manager"])`
 	return addMatchCondition(webhook, kube.JobControllerExemption, isOtherRequest)
 }
 

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/ktriage/ktriage/internal/advise/restore"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
 
@@ -43,7 +44,7 @@ func restoreHint(block int, output string) string {
 	if strings.Contains(output, restore.HasNewerWrites) {
 		hint += "; to give up the newer writes, add --discard-local-writes"
 	} else if strings.Contains(output, restore.CannotCompare) {
-		hint += "; to give up a damaged database, add --discard-local-writes"
+		hint += "; to give up a damaged database, add " + edit.DiscardDamagedFlag + ", or --discard-local-writes to give up any data"
 	}
 	if block > 0 {
 		hint += "\nthe control plane may be stopped until then; ktriage doctor shows how far the restore has got"

@@ -18,6 +18,12 @@ type Answer struct {
 	Message string `json:"message,omitempty"` // empty if it has accepted the write
 }
 
+// IsInvalid reports whether the object was not valid after admission had changed it, or a policy says so.
+func (a Answer) IsInvalid() bool {
+	const unprocessableEntity = 422
+	return a.Code == unprocessableEntity
+}
+
 // JobFinalizer returns the fact of whether the Job controller may remove its finalizer from a pod.
 func JobFinalizer(namespace, pod string) *collectors.Fact[Answer] {
 	target := Scheme + "/api/v1/namespaces/" + url.PathEscape(namespace) + "/pods/" + url.PathEscape(pod)

@@ -1,10 +1,10 @@
 package trace
 
 import (
-	"net/http"
 	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/controllers"
@@ -46,12 +46,15 @@ func (t *Tracer) Update(namespace, name, finalizer string, answer *dryrun.Answer
 		return u
 	}
 	p := &admitted{Pod: pod, t: t}
-	u.Suspects = slices.DeleteFunc(p.seeUpdates(), func(s Suspect) bool { return answer != nil && !s.mayHaveGiven(*answer) })
+	u.Suspects = slices.DeleteFunc(p.seeUpdates(), func(s Suspect) bool {
+		isBypassed := s.Hook != nil && s.Hook.ExemptsJobController && finalizer == batchv1.JobTrackingFinalizer
+		return isBypassed || (answer != nil && !s.mayHaveGiven(*answer))
+	})
 	for i, s := range u.Suspects {
 		o := &u.Suspects[i].Origin
 		o.Possible = answer == nil || len(u.Suspects) > 1
 		verb := "refuse"
-		if s.mutates() && (answer == nil || answer.Code == http.StatusUnprocessableEntity) {
+		if s.mutates() && (answer == nil || answer.IsInvalid()) {
 			verb = "change"
 		}
 		if o.Effect = verb + "s"; o.Possible {
@@ -70,7 +73,7 @@ func (s Suspect) mayHaveGiven(a dryrun.Answer) bool {
 	case controllers.ByPolicy: // its status is also Invalid
 		return false
 	}
-	return a.Code == http.StatusUnprocessableEntity && s.mutates()
+	return a.IsInvalid() && s.mutates()
 }
 
 // seeUpdates returns the webhooks and mutating policies that match an update of the pod. CEL conditions are assumed to match.
@@ -79,7 +82,7 @@ func (p *admitted) seeUpdates() (found []Suspect) {
 	for _, k := range []kind{mutatingWebhooks, validatingWebhooks} {
 		for _, o := range list(k) {
 			for _, h := range webhooks.Of(o) {
-				if h.Takes("", "pods", admissionv1.Update) && p.selectedBy(h.Namespaces, h.Objects) && !h.ExemptsJobController {
+				if h.Takes("", "pods", admissionv1.Update) && p.selectedBy(h.Namespaces, h.Objects) {
 					found = append(found, Suspect{Origin: webhook(k, o, h.Name, ""), Hook: &h})
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -41,7 +42,11 @@ func TryJobFinalizer(ctx context.Context, conf *rest.Config, path string) (dryru
 	if !isAnswer || !isRefusal(status) {
 		return dryrun.Answer{}, err
 	}
-	return dryrun.Answer{Code: status.Code, Message: collectors.Quotation(status.Message)}, nil
+	reason := status.Message
+	if status.Code == http.StatusUnprocessableEntity { // a diff of the pod's spec follows
+		reason, _, _ = strings.Cut(reason, "\n")
+	}
+	return dryrun.Answer{Code: status.Code, Message: collectors.Quotation(reason)}, nil
 }
 
 // isRefusal reports whether admission or validation has given a status. A missing permission may be the operator's own.
