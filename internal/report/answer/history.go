@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
@@ -91,8 +92,8 @@ func (w writer) changes() {
 }
 
 // mayMatter reports whether a change is worth listing. Once the cause of a problem is known, a change of an API object
-// matters only if the problem names that object. A setting of the control plane can affect anything, so it matters
-// unless another change is the confirmed cause. The default screen lists the changes only for its first problem.
+// matters only if the problem names that object. A setting matters unless another change is the confirmed cause, or its
+// program is off the path of a confirmed one. The default screen lists the changes only for its first problem.
 func (w writer) mayMatter(c healthy.Change) bool {
 	object, problems := origin.OfChange(c), w.r.Problems
 	if w.depth == Brief {
@@ -102,7 +103,7 @@ func (w writer) mayMatter(c healthy.Change) bool {
 		isObject := c.Aspect == ""
 		isTraced := p.Confidence == diagnose.Confirmed && slices.ContainsFunc(p.Origins, func(o origin.Origin) bool { return !o.Time.IsZero() })
 		switch {
-		case p.Confidence == diagnose.SymptomOnly, !isObject && !isTraced:
+		case p.Confidence == diagnose.SymptomOnly, !isObject && !isTraced && !isOffPath(condition.Program(c.Kind), p):
 			return true
 		case !isObject:
 			return string(p.Subject.Program) == c.Kind || slices.ContainsFunc(p.Origins, func(o origin.Origin) bool { return o.Instance == c.Subject() || o.Name == c.Aspect })
@@ -114,6 +115,14 @@ func (w writer) mayMatter(c healthy.Change) bool {
 		isOrigin := func(o origin.Origin) bool { return o.Kind == object.Kind && o.Name == object.Name }
 		return strings.Contains(text, object.Name) || slices.ContainsFunc(p.Origins, isOrigin)
 	})
+}
+
+// isOffPath reports whether a confirmed problem cannot have passed through a program. The scheduler and the controller
+// manager serve no other component, so they are on the path only if one of its findings is about them.
+func isOffPath(program condition.Program, p report.Problem) bool {
+	isAboutIt := p.Subject.Program == program || slices.ContainsFunc(p.Symptoms, func(s report.Symptom) bool { return s.Subject.Program == program })
+	servesNoOther := program == condition.Scheduler || program == condition.Controllers
+	return p.Confidence == diagnose.Confirmed && servesNoOther && !isAboutIt
 }
 
 // isTold reports whether the first problem already names a change, as its cause or in a row of its own.

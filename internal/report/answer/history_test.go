@@ -4,8 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/internal/analysis/healthy"
 	"github.com/ktriage/ktriage/internal/analysis/origin"
+	"github.com/ktriage/ktriage/internal/judge/diagnose"
 	"github.com/ktriage/ktriage/internal/report"
 )
 
@@ -34,6 +36,26 @@ func TestANewFieldIsListedOnce(t *testing.T) {
 		change := healthy.Change{Action: healthy.Altered, Kind: "Node", Name: tc.node, Setting: cordon.Field, Old: tc.old, New: "true"}
 		if got := w.isTold(change); got != tc.want {
 			t.Errorf("%s with the earlier value %q: got %t, want %t", tc.node, tc.old, got, tc.want)
+		}
+	}
+}
+
+func TestASchedulersFlagIsNotListedBesideAConfirmedFaultOfANode(t *testing.T) {
+	for _, tc := range []struct {
+		changed, failing condition.Program
+		confidence       diagnose.Confidence
+		isListed         bool
+	}{
+		{changed: condition.Scheduler, failing: condition.Kubelet, confidence: diagnose.Confirmed},
+		{changed: condition.Scheduler, failing: condition.Kubelet, confidence: diagnose.Likely, isListed: true},
+		{changed: condition.Scheduler, failing: condition.Scheduler, confidence: diagnose.Confirmed, isListed: true},
+		{changed: condition.APIServer, failing: condition.Kubelet, confidence: diagnose.Confirmed, isListed: true},
+	} {
+		p := report.Problem{Confidence: tc.confidence}
+		p.Subject.Program = tc.failing
+		w := writer{r: &report.Report{Problems: []report.Problem{p}}}
+		if got := w.mayMatter(healthy.Change{Action: healthy.Altered, Kind: string(tc.changed), Name: "cp-1", Aspect: "flags"}); got != tc.isListed {
+			t.Errorf("%+v: got %t", tc, got)
 		}
 	}
 }
