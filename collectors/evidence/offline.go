@@ -46,6 +46,14 @@ func (e *Evidence) readDatabase(ctx context.Context, reader DatabaseReader, in *
 	return nil
 }
 
+// OnlyDatabases returns the etcd snapshots and database files of the input, if it has nothing else and all were read. Otherwise it returns nil.
+func (e *Evidence) OnlyDatabases() []etcdfile.Summary {
+	if len(e.offline.Databases) < len(e.Read) || len(e.Left) > 0 {
+		return nil
+	}
+	return e.offline.Databases
+}
+
 // withOffline adds the fields of offline.Files to a reply to offline.URL.
 func (e *Evidence) withOffline(r *collectors.Reply) (*collectors.Reply, *collectors.Gap) {
 	defer r.Body.Close()

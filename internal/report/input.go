@@ -23,6 +23,8 @@ type Input struct {
 	Excerpt bool `json:"excerpt,omitempty"`
 	// WithCapture is set if the files supplement a capture.
 	WithCapture bool `json:"withCapture,omitempty"`
+	// Databases is set if the input has only etcd snapshots or database files. The report is then about those, and not about a cluster.
+	Databases []Database `json:"databases,omitempty"`
 	// Since and Until bound the period that was diagnosed.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
@@ -30,6 +32,16 @@ type Input struct {
 	Collect []string `json:"collect,omitempty"`
 	// Assumes is the distribution that some of those commands are for, if none was recognised.
 	Assumes string `json:"assumes,omitempty"`
+}
+
+// A Database is an etcd snapshot, or a copy of a member's database file.
+type Database struct {
+	Name string `json:"name"`
+	// Revision and Keys are 0 if the file is too damaged to read.
+	Revision int64 `json:"revision"`
+	Keys     int64 `json:"keys"`
+	// HasChecksum is set for a snapshot. A copy of a member's file has none.
+	HasChecksum bool `json:"hasChecksum"`
 }
 
 // Skipped is a file, or a part of one, that was not read.
@@ -67,6 +79,9 @@ func Unreadable(version, source string, at time.Time, skipped []Skipped) *Report
 
 // FromFiles reports whether files are all that the run saw.
 func (r *Report) FromFiles() bool { return r.Input != nil && !r.Input.WithCapture }
+
+// IsOfDatabases reports whether etcd's files are all that the run saw.
+func (r *Report) IsOfDatabases() bool { return r.Input != nil && len(r.Input.Databases) > 0 }
 
 // SkippedInput returns what was not read, or nil if the run read no files.
 func (r *Report) SkippedInput() []Skipped {

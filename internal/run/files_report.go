@@ -6,9 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/evidence"
+	"github.com/ktriage/ktriage/collectors/offline"
 	"github.com/ktriage/ktriage/internal/kube/distro"
+	"github.com/ktriage/ktriage/internal/model/etcdfile"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -19,6 +22,23 @@ type givenFiles struct {
 	withCapture  bool
 	began        time.Time // when reading did
 	since, until time.Time
+}
+
+// databases returns the etcd snapshots and database files, if the input has nothing else. The receiver may be nil.
+func (g *givenFiles) databases() []etcdfile.Summary {
+	if g == nil || g.withCapture {
+		return nil
+	}
+	return g.evidence.OnlyDatabases()
+}
+
+// applicable leaves out the checks of a cluster if the input has only etcd's files.
+func (g *givenFiles) applicable(cs []*checks.Check) []*checks.Check {
+	ofFiles := slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return !slices.Contains(c.Needs, collectors.Any(offline.Databases)) })
+	if len(g.databases()) == 0 || len(ofFiles) == 0 {
+		return cs
+	}
+	return ofFiles
 }
 
 // describeInput adds to a report what was read, what was not, and what to collect next.
@@ -34,7 +54,12 @@ func (env *Env) describeInput(rep *report.Report, g *givenFiles) {
 	if !g.withCapture && !g.began.IsZero() {
 		rep.DurationSeconds = env.Now().Sub(g.began).Round(time.Millisecond).Seconds()
 	}
-	if !g.withCapture && rep.Totals.Unknown > 0 {
+	for _, db := range g.databases() {
+		in.Databases = append(in.Databases, report.Database{Name: db.Name, Revision: db.Revision, Keys: db.Keys, HasChecksum: db.Checksum})
+	}
+	if len(in.Databases) > 0 {
+		rep.Functions = nil
+	} else if !g.withCapture && rep.Totals.Unknown > 0 {
 		var about collectors.Component
 		if len(rep.Problems) > 0 {
 			about = rep.Problems[0].Component

@@ -85,7 +85,7 @@ func (env *Env) diagnose(ctx context.Context, o *Origin, j Job) diagnosed {
 	spec := Spec{
 		Source: o.Source, Node: o.Node, Replay: o.Meta, Companion: o.companion, Usage: j.Usage,
 		Started: started, Window: o.Window, Timeout: o.Timeout, Suppressions: env.Config.Suppressions,
-		Checks: j.Checks, Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
+		Checks: o.files.applicable(j.Checks), Tuning: env.Config.Tuning, More: j.More, NoFollowUp: o.noFollowUp || env.Config.LogsDisabled(),
 	}
 	spec.WindowGrowsFor = o.windowGrowsFor
 	spec.LookBack, spec.Previous = o.period.before(env.StartOf(o)), j.Previous

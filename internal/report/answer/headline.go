@@ -2,6 +2,7 @@ package answer
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -167,6 +168,9 @@ func victims(p report.Problem) string {
 
 // consequences says what a problem means for users, the worst first. It is empty if the run cannot tell.
 func consequences(r *report.Report, p report.Problem) (clauses []string) {
+	if r.IsOfDatabases() { // a backup does not show the state of its cluster
+		return nil
+	}
 	if p.Impact == impact.Inconsistent {
 		clauses = append(clauses, "etcd is inconsistent")
 		if len(r.Problems) > 1 {
@@ -221,6 +225,8 @@ func quietHeadline(r *report.Report) string {
 		return "Nothing was checked, apart from what is suppressed"
 	case n.OK+n.Info == 0:
 		return "Nothing could be checked"
+	case r.IsOfDatabases() && r.Status == checks.OK && n.Suppressed == 0 && len(r.Accepted) == 0 && slices.ContainsFunc(r.Findings, isOfIntegrity):
+		return describeIntact(r.Input.Databases)
 	case r.FromFiles() && hasPast:
 		return "No current problem in this input, only earlier ones"
 	case r.FromFiles() && len(unrecognised) > 0:
@@ -240,4 +246,18 @@ func quietHeadline(r *report.Report) string {
 		buts = append(buts, "some checks could not run")
 	}
 	return headline + phrase.Prefixed(", but ", strings.Join(buts, ", and "))
+}
+
+func isOfIntegrity(f report.Finding) bool { return f.Check == "etcd-file-integrity" }
+
+// describeIntact is the headline for etcd's files in which no check has found a defect.
+func describeIntact(files []report.Database) string {
+	subject, contents := "All "+checks.Count(len(files), "snapshot")+" are", ""
+	if len(files) == 1 {
+		subject, contents = "The snapshot is", fmt.Sprintf(": revision %d, %s", files[0].Revision, checks.Count(files[0].Keys, "key"))
+	}
+	if i := slices.IndexFunc(files, func(db report.Database) bool { return !db.HasChecksum }); i >= 0 {
+		return "No defect was found, but " + files[i].Name + " has no checksum to verify" + contents
+	}
+	return subject + " intact" + contents
 }

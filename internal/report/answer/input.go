@@ -37,7 +37,7 @@ func (w writer) input() {
 	if len(r.Problems) > 0 && r.Input != nil && r.Input.Incomplete { // otherwise the headline says so
 		w.say(Skipped, "The input was not read to its end")
 	}
-	if !r.FromFiles() {
+	if !r.FromFiles() || (r.IsOfDatabases() && r.Totals.Unknown == 0) {
 		return
 	}
 	w.say(Unknown, r.Caveat())
