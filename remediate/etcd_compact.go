@@ -1,6 +1,7 @@
 package remediate
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -24,14 +25,10 @@ etcd-defrag returns them to the file system.`,
 }
 
 func planCompact(p *planner) error {
-	keep := time.Duration(p.Options.Keep)
-	if keep == 0 {
-		keep = time.Duration(edit.DefaultKeep)
-	}
 	if p.Options.Aggressive {
-		p.note("--aggressive: every watch and paged list that is open restarts, all at once")
-		return p.compact(0, "all history will be compacted")
+		return p.compactAll()
 	}
+	keep := p.keep()
 	h, gap := etcd.HistoryMetrics.Of(p.snap, target(p.State.Leader))
 	if gap != nil {
 		p.note("the revision history is unknown: %v", gap)
@@ -50,8 +47,7 @@ func planCompact(p *planner) error {
 	// What is known of the past can be done at once.
 	rev, age, how := p.dated(keep, h, turn)
 	if rev > 0 && (gap != nil || rev > h.Compacted) {
-		p.compactTo(rev, p.snap.At.Add(-age).Add(keep), keep,
-			fmt.Sprintf("history older than %s will be compacted; revision %d was current %s ago: %s", checks.Span(keep), rev, checks.Span(age), how))
+		p.compactToDated(rev, age, how)
 		if age <= datedEnough*keep {
 			return nil
 		}
@@ -61,6 +57,41 @@ func planCompact(p *planner) error {
 	}
 	return p.compact(keep, fmt.Sprintf("history older than %s will be compacted; earlier revisions' ages are "+
 		"unknown, so the current revision is used once it is that old", checks.Span(keep)))
+}
+
+// keep returns how much history a compaction leaves.
+func (p *planner) keep() time.Duration {
+	return time.Duration(cmp.Or(p.Options.Keep, edit.DefaultKeep))
+}
+
+func (p *planner) compactAll() error {
+	p.note("--aggressive: every watch and paged list that is open restarts, all at once")
+	return p.compact(0, "all history will be compacted")
+}
+
+// compactToDated adds the step for a result of [planner.dated].
+func (p *planner) compactToDated(rev int64, age time.Duration, how string) {
+	keep := p.keep()
+	p.compactTo(rev, p.snap.At.Add(-age).Add(keep), keep,
+		fmt.Sprintf("history older than %s will be compacted; revision %d was current %s ago: %s", checks.Span(keep), rev, checks.Span(age), how))
+}
+
+// compactAtOnce adds a compaction that need not wait, or a note on why there is none.
+func (p *planner) compactAtOnce() error {
+	if p.Options.Aggressive {
+		return p.compactAll()
+	}
+	h, gap := etcd.HistoryMetrics.Of(p.snap, target(p.State.Leader))
+	turn, _ := etcd.CompactorTurn.One(p.snap) // without it, only earlier runs date a revision
+	if rev, age, how := p.dated(p.keep(), h, turn); rev > 0 && (gap != nil || rev > h.Compacted) {
+		p.compactToDated(rev, age, how)
+		return nil
+	}
+	if gap == nil {
+		p.note("%s", historyWords(h))
+	}
+	p.note("nothing is compacted, because none of the history is known to be older than %s; --aggressive compacts all of it", checks.Span(p.keep()))
+	return nil
 }
 
 // datedEnough is up to how many times --keep a dated revision may be old for the

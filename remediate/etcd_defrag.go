@@ -20,12 +20,41 @@ var Defrag = Recipe{
 	Title: "defragment etcd, one member at a time",
 	Doc: `Rewrites the database file of each member that --rule selects. The member serves no
 requests meanwhile, for up to 10s per GB in use. Followers go first, then leadership
-is transferred and the old leader goes last. All members must be healthy in between.`,
+is transferred and the old leader goes last. All members must be healthy in between.
+
+With --compact, the same plan first compacts history. It never waits for history to age.
+The default rule then selects every member, or those with 10% of free pages if there is
+nothing to compact. A --rule of your own sees the sizes from before the compaction.`,
 	plan: planDefrag,
 }
 
+// The default rules of --compact. What a compaction frees is not known before it has run.
+const (
+	ruleAfterCompaction   = "true"
+	ruleWithoutCompaction = "fragmentation >= 0.1"
+)
+
+// ruleText returns the rule that selects the members. A compaction must have been planned by then.
+func (p *planner) ruleText() string {
+	switch {
+	case p.Options.Rule != "", !p.Options.Compact:
+		return cmp.Or(p.Options.Rule, edit.DefaultRule)
+	case len(p.Steps) > 0:
+		return ruleAfterCompaction
+	}
+	return ruleWithoutCompaction
+}
+
 func planDefrag(p *planner) error {
-	rule, err := ParseRule(cmp.Or(p.Options.Rule, edit.DefaultRule))
+	if p.Options.Compact {
+		if err := p.compactAtOnce(); err != nil {
+			return err
+		}
+	} else if p.Options.Aggressive || p.keep() != time.Duration(edit.DefaultKeep) {
+		return refusef("add --compact", "--aggressive and --keep apply only to a compaction")
+	}
+	ruleText := p.ruleText()
+	rule, err := ParseRule(ruleText)
 	if err != nil {
 		return err
 	}
@@ -35,7 +64,7 @@ func planDefrag(p *planner) error {
 		}
 	}
 	if p.Options.SnapshotAt.IsZero() {
-		p.note("no snapshot is known on this machine; to save one first, run: ktriage fix etcd-snapshot")
+		p.note("no snapshot is known on this machine; to save one first, run: ktriage etcd snapshot")
 	} else {
 		p.note("the last snapshot known on this machine is %s old", checks.Span(p.snap.At.Sub(p.Options.SnapshotAt)))
 	}
@@ -44,6 +73,7 @@ func planDefrag(p *planner) error {
 		return &Refusal{fmt.Errorf("when members were defragmented last is not known: %w", gap), gap.Remedy}
 	}
 	var chosen []MemberState
+	isAnySkipped := false
 	for _, m := range p.up() {
 		if len(p.Options.Members) > 0 && !slices.Contains(p.Options.Members, m.Name) {
 			continue
@@ -60,6 +90,7 @@ func planDefrag(p *planner) error {
 		}
 		if !yes {
 			p.note("%s is skipped by the rule: %s", m.Name, size)
+			isAnySkipped = true
 			continue
 		}
 		id, _ := strconv.ParseUint(m.ID, 16, 64)
@@ -69,7 +100,11 @@ func planDefrag(p *planner) error {
 		}
 		chosen = append(chosen, m)
 	}
-	return p.defragment(chosen, "the rule selects it: "+cmp.Or(p.Options.Rule, edit.DefaultRule))
+	if isAnySkipped && len(chosen) == 0 && ruleText == edit.DefaultRule {
+		p.note("by default, a member needs 45%% of free pages in 100 MiB, or 16 MiB of free pages at 80%% of its quota; " +
+			"--compact also frees old revisions and smaller amounts")
+	}
+	return p.defragment(chosen, "the rule selects it: "+ruleText)
 }
 
 // defragment adds the steps for members in order, the leader being the last.
@@ -82,12 +117,15 @@ func (p *planner) defragment(chosen []MemberState, why string) error {
 	}
 	members, _ := etcd.Members.One(p.snap)
 	held, _ := leases.Leases.One(p.snap)
-	done := ""
+	done, estimate := "", "about"
+	if p.compactsTo() > 0 { // that frees more pages
+		estimate = "at most"
+	}
 	for _, m := range chosen {
 		db, _ := etcd.DB.Of(p.snap, target(m.Name))
 		s := Step{
 			Action: Action{Kind: Defragment, Target: target(m.Name)},
-			Why:    fmt.Sprintf("this shrinks its database from %s to about %s; %s", checks.Bytes(db.Size), checks.Bytes(db.Size-db.Free()), why),
+			Why:    fmt.Sprintf("this shrinks its database from %s to %s %s; %s", checks.Bytes(db.Size), estimate, checks.Bytes(db.Size-db.Free()), why),
 			Stall:  Duration(p.gate.stall(p.status(m.Name))),
 			Size:   p.status(m.Name).DBSize,
 			Manual: p.etcdctl(m.Name).command("defrag", longTimeout),

@@ -70,6 +70,9 @@ func (g *gate) of(i int) (guards, clears []*checks.Check) {
 	case DeleteEventKeys:
 		return join(whole, sane...), whole
 	case Compact:
+		if !recovery {
+			sane = append(sane, g.backup())
+		}
 		return join(whole, sane...), join(whole, g.compacted(s))
 	case Defragment:
 		inPlace := s.Args[ArgInPlace] == "true"

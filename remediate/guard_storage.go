@@ -40,7 +40,7 @@ func (g *gate) source(name string) *checks.Check {
 
 // backup demands a recent snapshot, if the operator does.
 func (g *gate) backup() *checks.Check {
-	return guard("cure-snapshot", "there is a recent snapshot, where one is required", func(p *checks.Pass) {
+	return guard(snapshotID, "there is a recent snapshot, where one is required", func(p *checks.Pass) {
 		o := g.plan.Options
 		age := p.Now().Sub(o.SnapshotAt)
 		switch {
@@ -166,3 +166,5 @@ func (g *gate) disarmed(member, alarm string) *checks.Check {
 		p.OK(etcd.Cluster, "%s of %s is not raised", alarm, member)
 	}, etcd.RaisedAlarms)
 }
+
+const snapshotID checks.ID = "cure-snapshot"

@@ -202,7 +202,7 @@ func Read(r io.Reader) (*Plan, error) {
 }
 
 // laterGuards are those that earlier releases did not list for some steps. They run all the same.
-var laterGuards = []checks.ID{invariantsID, diskID}
+var laterGuards = []checks.ID{invariantsID, diskID, snapshotID}
 
 // sameGuards compares a step's guards with those that a plan lists.
 func sameGuards(now, listed []checks.ID) bool {

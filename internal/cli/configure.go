@@ -28,7 +28,7 @@ func (a *app) configure(cmd *cobra.Command) (err error) {
 	names := slices.DeleteFunc(config.Flags(), func(name string) bool {
 		return fs.Lookup(name) == nil || fs.Lookup(name).Annotations[notASetting] != nil
 	})
-	isRepair := cmd.HasParent() && cmd.Parent().Name() == "fix" // its diffs need the redaction patterns
+	isRepair := cmd.Annotations[sameAsFix] != "" || (cmd.HasParent() && cmd.Parent().Name() == "fix") // its diffs need the redaction patterns
 	if cmd.Annotations[configured] == "" && len(names) == 0 && !isRepair {
 		return nil
 	}

@@ -7,16 +7,15 @@ import (
 func (a *app) etcd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "etcd",
-		Short: "Inspect etcd: members, key space and performance",
-		Long: `Inspect the cluster's etcd. ktriage connects with the --etcd-* flags, the
-ETCDCTL_* variables or the certificates of a control-plane node. Without those
+		Short: "Inspect, defragment, compact and back up etcd",
+		Long: `Inspect and maintain the cluster's etcd. ktriage connects with the --etcd-* flags,
+the ETCDCTL_* variables or the certificates of a control-plane node. Without those
 it reads etcd's metrics through the Kubernetes API. If that fails too, as on
-managed clusters, it shows the API servers' storage metrics and says so.
-
-To defragment, compact or save a snapshot, see ktriage fix --help.`,
+managed clusters, it shows the API servers' storage metrics and says so.`,
 		Example: `  ktriage etcd status
   ktriage etcd top --sort writes
-  ktriage etcd perf`,
+  ktriage etcd snapshot etcd.db
+  ktriage etcd defrag --compact`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
@@ -26,5 +25,6 @@ To defragment, compact or save a snapshot, see ktriage fix --help.`,
 		},
 	}
 	cmd.AddCommand(a.etcdStatus(), a.etcdTop(), a.etcdPerf(), a.etcdRestoreRunbook())
+	cmd.AddCommand(a.etcdDefrag(), a.etcdCompact(), a.etcdSnapshot())
 	return cmd
 }

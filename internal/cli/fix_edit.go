@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -65,7 +67,7 @@ func (a *app) withAction(cmd *cobra.Command, f *editFlags) *cobra.Command {
 
 func (a *app) withRun(cmd *cobra.Command, f *editFlags, run func(edit.Action) error) *cobra.Command {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
-	read := edit.AddFlags(own, cmd.Name())
+	read := edit.AddFlags(own, actionOf(cmd))
 	own.VisitAll(func(flag *pflag.Flag) { flag.Annotations = map[string][]string{notASetting: {"true"}} })
 	cmd.Flags().AddFlagSet(own)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -80,6 +82,9 @@ func (a *app) withRun(cmd *cobra.Command, f *editFlags, run func(edit.Action) er
 	}
 	return cmd
 }
+
+// actionOf returns the subcommand of fix that a command stands for.
+func actionOf(cmd *cobra.Command) string { return cmp.Or(cmd.Annotations[sameAsFix], cmd.Name()) }
 
 func usageHint(cmd *cobra.Command, args []string) string {
 	switch {

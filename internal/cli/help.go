@@ -47,7 +47,7 @@ func (a *app) addHelp(root *cobra.Command) {
 func (a *app) help(cmd *cobra.Command) string {
 	var b strings.Builder
 	prose := cmp.Or(cmd.Long, cmd.Short+".")
-	if isRecipe(cmd) { // its text is wrapped for the reference
+	if isRecipe(cmd) || cmd.Annotations[sameAsFix] != "" { // its text is wrapped for the reference
 		var page layout.Screen
 		drawMarkdown(&page, prose)
 		prose = page.String()

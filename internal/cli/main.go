@@ -150,9 +150,10 @@ func (a *app) root(asked string) *cobra.Command {
 		Long: `ktriage reports what is wrong with a Kubernetes control plane, why, and what to
 do. It works from a kubeconfig, etcd endpoints, a node or saved files.
 
-fix and apply change the cluster, after showing a plan. --probe creates a token,
-and a ConfigMap, Deployment and Service that it then deletes. etcd perf --load
-and host fsync-test write temporary data; report writes where its flags say.`,
+fix, apply, etcd defrag and etcd compact change the cluster, after showing a
+plan. --probe creates a token, and a ConfigMap, Deployment and Service that it
+then deletes. etcd perf --load and host fsync-test write temporary data; report
+and etcd snapshot write where their arguments say.`,
 		Example: `  ktriage doctor                  # diagnose the current context
   ktriage doctor --from demo      # try it on a built-in capture
   ktriage doctor kubelet.log      # diagnose a file

@@ -59,12 +59,17 @@ func addRecipes(parent *cobra.Command, complete func(*cobra.Command, *editFlags)
 				"  ktriage plan " + call + " -o plan.json\n" +
 				"  ktriage apply plan.json",
 		}
-		f := new(editFlags)
-		f.addReach(cmd.Flags())
-		f.addVerbose(cmd.Flags())
-		f.addPreview(cmd.Flags())
-		parent.AddCommand(complete(cmd, f))
+		parent.AddCommand(complete(cmd, recipeFlags(cmd)))
 	}
+}
+
+// recipeFlags adds the flags that every command of a recipe has.
+func recipeFlags(cmd *cobra.Command) *editFlags {
+	f := new(editFlags)
+	f.addReach(cmd.Flags())
+	f.addVerbose(cmd.Flags())
+	f.addPreview(cmd.Flags())
+	return f
 }
 
 // addRecipeOptions adds the flags of all recipes to fix or plan, so that they may precede the recipe's name. Only those that are named are shown.

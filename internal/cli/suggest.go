@@ -26,7 +26,7 @@ var commandSynonyms = map[string]string{
 	"collect": "capture", "dump": "capture", "record": "capture", "rules": "checks", "list": "checks",
 	"search": "explain", "describe": "explain", "repair": "fix", "remediate": "fix",
 	"upgrade": "doctor --upgrade-to VERSION", "undo": "fix undo", "rollback": "fix undo", "ssh": "doctor --ssh", "wait": "doctor --wait 5m",
-	"backup": "fix etcd-snapshot", "etcd backup": "fix etcd-snapshot", "etcd check": "etcd perf",
+	"backup": "etcd snapshot FILE", "etcd backup": "etcd snapshot FILE", "etcd defragment": "etcd defrag", "etcd check": "etcd perf",
 	"etcd health": "etcd status", "etcd endpoint": "etcd status", "etcd member": "etcd status",
 	"etcd members": "etcd status", "etcd alarm": "etcd status",
 	"restore": "etcd restore-runbook SNAPSHOT", "etcd restore": "etcd restore-runbook SNAPSHOT",

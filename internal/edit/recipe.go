@@ -29,7 +29,7 @@ const (
 
 // ownFlags has the flags that only some recipes take. Every recipe takes the others, which limit it or relax its guards.
 var ownFlags = map[RecipeID][]string{
-	Defragment:       {"members", "rule", "min-interval"},
+	Defragment:       {"members", "rule", "min-interval", "compact", "keep", "aggressive"},
 	Compact:          {"keep", "aggressive"},
 	EndNoSpace:       {"file", "no-snapshot", "delete-events", "namespaces", "members", "min-interval"},
 	Disarm:           {},
@@ -126,6 +126,7 @@ func (o *RecipeOptions) AddFlags(fs *pflag.FlagSet) {
 	fs.IntVar(&o.Rate, "rate", o.Rate, fmt.Sprintf("maximum `deletions` per second (default %d)", DefaultRate))
 	fs.StringVar(&o.To, "to", o.To, "the `member` to transfer leadership to")
 	fs.StringVar(&o.File, "file", o.File, "the `file` to save a snapshot to; by default in the state directory")
+	fs.BoolVar(&o.Compact, "compact", o.Compact, "first compact the history that is known to be older than --keep")
 	fs.Var(&o.Keep, "keep", "how much history a compaction leaves (default "+DefaultKeep.String()+")")
 	fs.BoolVar(&o.Aggressive, "aggressive", o.Aggressive, "compact all history: every watch and paged list restarts")
 	fs.StringVar(&o.Window, "window", o.Window, "when a step may begin, in UTC: `01:00-05:00`, or sat,sun 22:00-04:00")

@@ -18,6 +18,8 @@ type RecipeOptions struct {
 	// DeleteEvents lets etcd-nospace delete all Events of Namespaces.
 	DeleteEvents bool `json:"deleteEvents,omitempty"`
 
+	// Compact makes etcd-defrag compact first, as far as it can without waiting.
+	Compact    bool     `json:"compact,omitempty"`
 	Keep       Duration `json:"keep,omitempty"` // how much history stays
 	Aggressive bool     `json:"aggressive,omitempty"`
 	// Seen are the last revisions that ktriage saw, by the clock of this machine.

@@ -14,6 +14,7 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
+	"github.com/ktriage/ktriage/internal/ui/term"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/remoteedit"
@@ -239,6 +240,9 @@ func (x *Fixer) carryOut(ctx context.Context, s *session.Session, p *remediate.P
 	}
 	if !x.Brief {
 		fmt.Fprintf(x.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
+		for _, change := range s.Changed {
+			fmt.Fprintln(x.Stdout, "  "+term.Clean(change))
+		}
 	}
 	return nil
 }

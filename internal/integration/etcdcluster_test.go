@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -279,7 +280,8 @@ func (p *patient) args(args ...string) []string {
 	}
 	// The kubeconfig is empty unless the test has started an API server.
 	out = append(out, "--etcd-endpoints", strings.Join(endpoints, ","), "--kubeconfig", filepath.Join(p.home, "kubeconfig"))
-	if args[0] == "doctor" || args[0] == "etcd" {
+	isMaintenance := len(args) > 1 && slices.Contains([]string{"defrag", "compact", "snapshot"}, args[1])
+	if args[0] == "doctor" || (args[0] == "etcd" && !isMaintenance) {
 		return out
 	}
 	out = append(out, "--state-dir", filepath.Join(p.home, "state"))

@@ -121,7 +121,8 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	if !s.ViaExec { // its durations include starting etcdctl several times
 		s.rememberDefragRate(p.State.ClusterID, records)
 	}
-	s.leaveEvent(ctx, kube, p, remediate.Account(p, records), err)
+	s.Changed = remediate.Account(p, records)
+	s.leaveEvent(ctx, kube, p, s.Changed, err)
 	if h := new(remediate.Halt); errors.As(err, &h) && (h.Touched || h.Unsure) {
 		s.Note("%s", s.describeState(ctx, p.Recipe))
 		hint := "fix the cause, then make a new plan or continue with: ktriage apply --resume " + command.Quote(s.PlanFile(p))

@@ -36,6 +36,8 @@ type Session struct {
 	Brief bool
 	// Cluster, unless it is zero, is the only cluster that plans are made for.
 	Cluster clusterid.Identity
+	// Changed is set by Apply. It says what each step has changed, such as a member's size before and after.
+	Changed []string
 
 	source   *live.Source           // of the latest collection; knows how etcd is reached
 	last     *collectors.Collection // the latest collection; nil if it had a window
@@ -152,7 +154,7 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 		o.SnapshotAt = newestSnapshot(snapshots, st)
 		o.DefragRate = s.defragRate(st.ClusterID)
 		seen := sights(s.StateDir, st.ClusterID, edit.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
-		if r == &remediate.CompactHistory {
+		if r == &remediate.CompactHistory || o.Compact {
 			o.Seen = seen
 		}
 	}
