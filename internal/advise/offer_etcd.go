@@ -63,12 +63,14 @@ func (Run) offerReconnect(f checks.Finding) []offer {
 // offerRebuild is for a member that cannot start with the data that it has, whichever error it gives.
 // The check's own rebuild stays, since it can have a condition.
 func (r Run) offerRebuild(f checks.Finding) []offer {
+	if !situation.ShowsDeadMember(f) {
+		return nil
+	}
 	rebuilds := func(remedy checks.Remedy) bool {
 		template, isTemplate := remedy.Action.(*command.Template)
 		return strings.HasPrefix(remedy.Command, "{"+command.ReplaceMember().Word+"}") || isTemplate && template.Word == command.ReplaceMember().Word
 	}
-	hasOwn := slices.ContainsFunc(r.offerOfCheck(f), func(o offer) bool { return slices.ContainsFunc(o.remedies, rebuilds) })
-	if hasOwn || !situation.ShowsDeadMember(f) {
+	if slices.ContainsFunc(r.offerOfCheck(f), func(o offer) bool { return slices.ContainsFunc(o.remedies, rebuilds) }) {
 		return nil
 	}
 	return deadMember.offers([]checks.Remedy{hostchecks.RebuildFromPeers})

@@ -34,8 +34,11 @@ func (g *givenFiles) databases() []etcdfile.Summary {
 
 // applicable leaves out the checks of a cluster if the input has only etcd's files.
 func (g *givenFiles) applicable(cs []*checks.Check) []*checks.Check {
+	if len(g.databases()) == 0 {
+		return cs
+	}
 	ofFiles := slices.DeleteFunc(slices.Clone(cs), func(c *checks.Check) bool { return !slices.Contains(c.Needs, collectors.Any(offline.Databases)) })
-	if len(g.databases()) == 0 || len(ofFiles) == 0 {
+	if len(ofFiles) == 0 {
 		return cs
 	}
 	return ofFiles
