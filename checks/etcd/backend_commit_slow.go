@@ -69,7 +69,7 @@ func backendCommitSlow(p *checks.Pass) {
 			p.Nothing(m, "no backend commits %s", j.during())
 			continue
 		}
-		v := p.Judge(m, j.Status, "backend commit %s", j)
+		v := p.Judge(m, j.Status, "backend commit %s", j.beside(RecommendedCommit))
 		w.mark(v, m)
 		if j.Basis == checks.OverWindow {
 			v.Measure(condition.Mean, l.Window.Mean())

@@ -42,6 +42,21 @@ func (j judged) String() string {
 	return fmt.Sprintf("p99 is %s (threshold %s)", j.formatP99(), checks.Seconds(j.Limit.Seconds))
 }
 
+// etcd's FAQ recommends these p99 latencies for a disk, in seconds. Every screen shows them. The checks warn much later, when
+// the cluster is at risk, and their evidence has the limit that was passed.
+const (
+	RecommendedFsync  = 0.010
+	RecommendedCommit = 0.025
+)
+
+func (j judged) beside(recommended float64) string {
+	p99 := j.formatP99()
+	if j.Basis == checks.OverLifetime {
+		p99 += " " + j.during()
+	}
+	return fmt.Sprintf("p99 is %s (recommended: under %s)", p99, checks.Seconds(recommended))
+}
+
 func (j judged) formatP99() string {
 	if j.Count < metrics.FewSamples {
 		return checks.Quantile(j.P99) + " from only " + checks.Count(j.Count, "sample")

@@ -90,13 +90,14 @@ func walFsyncSlow(p *checks.Pass) {
 			status = min(status, checks.Warning)
 		}
 		var v *checks.Verdict
+		latency := j.beside(RecommendedFsync)
 		switch {
 		case !status.Bad():
-			v = p.Judge(m, status, "WAL fsync %s", j)
+			v = p.Judge(m, status, "WAL fsync %s", latency)
 		case w.leader[m.Name]:
-			v = p.Judge(m, status, "slow disk: WAL fsync %s on the leader", j).WithEffect("%s", w.effect(m))
+			v = p.Judge(m, status, "slow disk: WAL fsync %s on the leader", latency).WithEffect("%s", w.effect(m))
 		default:
-			v = p.Judge(m, status, "slow disk: WAL fsync %s", j).WithEffect("%s", w.effect(m))
+			v = p.Judge(m, status, "slow disk: WAL fsync %s", latency).WithEffect("%s", w.effect(m))
 		}
 		w.mark(v, m)
 		if j.Basis == checks.OverWindow {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	c "github.com/ktriage/ktriage/checks/condition"
@@ -13,7 +12,6 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/budget"
 	"github.com/ktriage/ktriage/internal/model/function"
 	"github.com/ktriage/ktriage/internal/report"
-	"github.com/ktriage/ktriage/internal/report/vitals"
 )
 
 // A Component is one row of the table of the control plane.
@@ -24,9 +22,11 @@ type Component struct {
 	// State says what is wrong, or "ok".
 	State  string        `json:"state"`
 	Status checks.Status `json:"status"`
-	// Figures are its main measurements, if the cluster has no problem.
+	// Figures are its vital signs. A component in trouble has its measurements in the problem instead.
 	Figures string `json:"figures,omitempty"`
 }
+
+const stateOK = "ok"
 
 // A duty is a function of a component, with the component's state if that fails or is impaired.
 type duty struct {
@@ -34,14 +34,10 @@ type duty struct {
 	fails, impaired string
 }
 
-// A figure is a vital, and a format for its value.
-type figure struct{ vital, format string }
-
 // A profile says how a component's row is worded.
 type profile struct {
-	name    string
-	duties  []duty
-	figures []figure
+	name   string
+	duties []duty
 	// worksOnObjects says that its checks also cover the users' objects.
 	worksOnObjects bool
 }
@@ -53,16 +49,15 @@ var profiles = map[collectors.Component]profile{
 			{function.Read, "fails requests", "slow or failing at times"}, {function.Write, "fails writes", "slow or failing at times"},
 			{function.Authenticate, "rejects credentials", "rejects some credentials"}, {function.Admit, "rejects changes", "delays or rejects some changes"},
 		},
-		figures: []figure{{"write p99", "write p99 %s"}, {"error ratio", "%s errors"}},
 	},
-	collectors.Etcd: {name: "etcd", figures: []figure{{"fsync p99", "WAL fsync p99 %s"}, {"db size", "database %s"}}},
+	collectors.Etcd: {name: "etcd"},
 	collectors.Scheduler: {
 		name: "scheduler", duties: []duty{{function.Schedule, "schedules no pods", "some pods are not scheduled"}},
-		figures: []figure{{"pending pods", "Pending pods: %s"}}, worksOnObjects: true,
+		worksOnObjects: true,
 	},
 	collectors.Controllers: {
 		name: "controller manager", duties: []duty{{function.Reconcile, "does not act on changes", "late or stuck"}},
-		figures: []figure{{"queued", "queued items: %s"}}, worksOnObjects: true,
+		worksOnObjects: true,
 	},
 }
 
@@ -93,7 +88,7 @@ func components(r *report.Report) (rows []Component) {
 		case len(named[report.Responding]) > 0: // there may be others
 			row.Instances = fmt.Sprintf("%d up", len(named[report.Responding]))
 		}
-		if len(r.Problems) == 0 && row.Status != checks.Suppressed {
+		if row.State == stateOK || (len(r.Problems) == 0 && row.Status != checks.Suppressed) {
 			row.Figures = figures(r, s.Component)
 		}
 		rows = append(rows, row)
@@ -183,7 +178,7 @@ func state(r *report.Report, s report.ComponentStatus, named map[report.Instance
 	case s.Component == collectors.Etcd && slices.ContainsFunc(r.Problems, isSlowInEtcd):
 		return "no fault found, but API requests wait for etcd", checks.OK
 	}
-	return "ok", checks.OK
+	return stateOK, checks.OK
 }
 
 // hasAcceptedFault reports whether an accepted problem has a finding about a component itself.
@@ -331,21 +326,3 @@ func stateWith(kind c.Kind) string {
 
 // ownSubjects are the parts of a component, as opposed to the objects that it works on.
 var ownSubjects = []c.RefKind{c.RefProcess, c.RefLease, c.RefCertificate, c.RefFile, c.RefUnit, c.RefHost, c.RefDevice, c.RefAddress}
-
-// figures gives the worst instance's value of each.
-func figures(r *report.Report, component collectors.Component) string {
-	var parts []string
-	for _, f := range profiles[component].figures {
-		own := slices.DeleteFunc(slices.Clone(r.Vitals), func(v vitals.Vital) bool { return v.Component != component || v.Name != f.vital || v.Of != "" })
-		if len(own) == 0 {
-			continue
-		}
-		worst := slices.MaxFunc(own, func(a, b vitals.Vital) int { return cmp.Compare(a.Value, b.Value) })
-		text := fmt.Sprintf(f.format, worst)
-		if worst.IsHigh() {
-			text += " (high, but too mild or rare to warn)"
-		}
-		parts = append(parts, text)
-	}
-	return strings.Join(parts, ", ")
-}

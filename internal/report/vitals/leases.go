@@ -14,6 +14,9 @@ var leasesGroup = Group{
 	Read:      readLeases,
 }
 
+// NoHolder is the Text of a Lease that was released.
+const NoHolder = "nobody"
+
 func readLeases(s *collectors.Snapshot, add func(Vital)) {
 	h, gap := leases.Leases.One(s)
 	if gap != nil {
@@ -25,7 +28,7 @@ func readLeases(s *collectors.Snapshot, add func(Vital)) {
 		}
 		holder := l.Host()
 		if holder == "" {
-			holder = "nobody"
+			holder = NoHolder
 		}
 		add(Vital{Target: l.Target(), Name: "renewed ago", Value: max(0, l.Age(h.At).Seconds()), Unit: "s", Basis: checks.AtInstant, Limit: l.Duration.Seconds(), Text: holder})
 	}

@@ -1,9 +1,12 @@
 package vitals
 
-import "cmp"
+import (
+	"cmp"
 
-// etcd's FAQ recommends these latencies for a disk. The checks warn much later, when the cluster is at risk.
-var recommendedSeconds = map[string]float64{"fsync p99": 0.010, "commit p99": 0.025}
+	"github.com/ktriage/ktriage/checks/etcd"
+)
+
+var recommendedSeconds = map[string]float64{"fsync p99": etcd.RecommendedFsync, "commit p99": etcd.RecommendedCommit}
 
 // Recommended returns the value that the vital should stay under, or 0 if there is none.
 func (v Vital) Recommended() float64 { return cmp.Or(recommendedSeconds[v.Name], v.Limit, v.Threshold) }

@@ -85,7 +85,11 @@ func (t Table) grid() (rows [][]Cell, widths []int) {
 	widths = make([]int, count)
 	for _, row := range rows {
 		for i, cell := range row {
-			widths[i] = max(widths[i], term.Columns(term.Clean(cell.Text)))
+			width := term.Columns(term.Clean(cell.Text))
+			if t.Prose && i < count-1 && isLastFilled(row, i) { // it runs on into the empty columns
+				width = min(width, 1)
+			}
+			widths[i] = max(widths[i], width)
 		}
 	}
 	return rows, widths
@@ -112,7 +116,7 @@ func (s *Screen) tableRow(t Table, row []Cell, columns, widths []int) {
 	for _, column := range columns {
 		cell, room := row[column], s.width()-term.Columns(line)
 		text := s.Paint(cell.Tone, cell.Text)
-		if isLast := column == len(widths)-1; t.Prose && isLast && term.Columns(text) > max(room, 0) {
+		if t.Prose && isLastFilled(row, column) && term.Columns(text) > max(room, 0) {
 			if room < minProseWidth {
 				s.Raw(line)
 				line = gutter + gutter
@@ -127,4 +131,8 @@ func (s *Screen) tableRow(t Table, row []Cell, columns, widths []int) {
 		}
 	}
 	s.Raw(line)
+}
+
+func isLastFilled(row []Cell, column int) bool {
+	return !slices.ContainsFunc(row[column+1:], func(c Cell) bool { return c.Text != "" })
 }

@@ -182,15 +182,15 @@ func TestABrowserShowsThePage(t *testing.T) {
 		look(t, ctx, plain, "desk", 1200, "screen", light),
 		look(t, ctx, plain, "dark", 1200, "screen", dark),
 	} {
-		for _, want := range []string{"log syncs: p99 2 s", "Fix", "Vitals", "Other checks"} {
+		for _, want := range []string{"log syncs: p99 2 s", "Fix", "Vitals", "All findings"} {
 			if !strings.Contains(x.words, want) {
 				t.Errorf("the page does not show %q", want)
 			}
 		}
 	}
 	paper := look(t, ctx, plain, "print", 794, "print", light)
-	if !strings.Contains(paper.words, "writes: p99 6.4 s") || strings.Contains(paper.words, "Other checks") {
-		t.Error("print has not the symptoms, or has the pages of rules that found nothing")
+	if !strings.Contains(paper.words, "writes: p99 6.4 s") {
+		t.Error("print lacks the symptoms")
 	}
 	for name, r := range histories() {
 		for _, x := range []*visit{

@@ -54,7 +54,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 		old.Status = checks.Unknown
 		r = &old
 	}
-	found, silent, err := pages(r)
+	docs, err := pages(r)
 	if err != nil {
 		return err
 	}
@@ -80,8 +80,7 @@ func WriteServed(w io.Writer, r *report.Report, past []Past, age, wrong string) 
 		off(r.Off),
 		numbers(tables(r, past)),
 		all(r, groups(r)),
-		rules("Checks with findings", found),
-		others(silent))))))
+		rules("Checks with findings", docs))))))
 	return err
 }
 
@@ -164,38 +163,37 @@ type doc struct {
 	Body  markup
 }
 
-// pages are those of the rules that were run: of those that found something to
-// act upon, and of the others.
-func pages(r *report.Report) (found, others []doc, err error) {
-	ran, bad := map[checks.ID]bool{}, map[checks.ID]bool{}
+// hasPage reports whether the page explains a finding's check. ktriage explain has the others, which are hundreds.
+func hasPage(f report.Finding) bool { return f.Status.Bad() || f.Status == checks.Info }
+
+// pages are those of the checks that found something to act upon.
+func pages(r *report.Report) (found []doc, err error) {
+	linked := map[checks.ID]bool{}
 	for _, f := range r.Findings {
-		ran[f.Check] = true
-		bad[f.Check] = bad[f.Check] || f.Status.Bad() || f.Status == checks.Info
+		linked[f.Check] = linked[f.Check] || hasPage(f)
+	}
+	for _, p := range slices.Concat(r.Problems, r.Ended) {
+		linked[p.Check] = true
 	}
 	rules := suite.All()
 	for _, o := range r.OwnRules {
 		rules = append(rules, &checks.Check{ID: o.ID, Title: o.Title, Doc: o.Page})
 	}
 	for _, c := range rules {
-		if !ran[c.ID] {
+		if !linked[c.ID] {
 			continue
 		}
 		_, body, _ := strings.Cut(strings.TrimSpace(c.Doc), "\n") // the heading is the page's own
 		var b bytes.Buffer
 		source := []byte(body)
 		if err := goldhtml.New().Render(&b, source, parser.New().Parse(source)); err != nil {
-			return nil, nil, fmt.Errorf("page of %s: %w", c.ID, err)
+			return nil, fmt.Errorf("page of %s: %w", c.ID, err)
 		}
 		// What a rule's page says is in the program, or in the configuration; nothing
 		// of it comes of a cluster, and goldmark leaves HTML and scripts out.
-		d := doc{c.ID, c.Title, markup(b.String())}
-		if bad[c.ID] {
-			found = append(found, d)
-		} else {
-			others = append(others, d)
-		}
+		found = append(found, doc{c.ID, c.Title, markup(b.String())})
 	}
-	return found, others, nil
+	return found, nil
 }
 
 // anchor is where a rule's page is.

@@ -76,8 +76,8 @@ func TestBucketsAreDrawnAndTold(t *testing.T) {
 	}
 }
 
-// TestEveryRuleHasItsPage follows each link of the page.
-func TestEveryRuleHasItsPage(t *testing.T) {
+// TestOnlyChecksWithFindingsHaveAPage follows each link of the page.
+func TestOnlyChecksWithFindingsHaveAPage(t *testing.T) {
 	var b bytes.Buffer
 	r := reporttest.Sample()
 	if err := Write(&b, r); err != nil {
@@ -86,11 +86,12 @@ func TestEveryRuleHasItsPage(t *testing.T) {
 	page := b.String()
 	ids := map[checks.ID]bool{}
 	for _, f := range r.Findings {
-		ids[f.Check] = true
+		ids[f.Check] = ids[f.Check] || f.Status.Bad() || f.Status == checks.Info
 	}
-	for id := range ids {
-		if strings.Count(page, `<div id="rule-`+string(id)+`">`) != 1 || !strings.Contains(page, `href="#rule-`+string(id)+`"`) {
-			t.Errorf("%s has no page, or no link leads there", id)
+	for id, want := range ids {
+		hasPage, hasLink := strings.Count(page, `<div id="rule-`+string(id)+`">`) == 1, strings.Contains(page, `href="#rule-`+string(id)+`"`)
+		if hasPage != want || hasLink != want {
+			t.Errorf("%s: got a page: %v, and a link: %v; want %v", id, hasPage, hasLink, want)
 		}
 	}
 }

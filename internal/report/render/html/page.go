@@ -284,10 +284,20 @@ func all(r *report.Report, gs []group) markup {
 			return span(class("tally", t.Status.String()), fmt.Sprintf("%d %s", t.N, word(t.Status))) + " "
 		})
 		rows := each(g.Findings, func(f report.Finding) markup {
-			return el("tr", el("td", findingBadge(r, f)), el("td", rule(f.Check), el("br"), target(f.Target)), el("td", f.Summary)) + nl
+			check := text(string(f.Check))
+			switch {
+			case f.Status == checks.OK, f.Status == checks.OutOfScope:
+				return ""
+			case hasPage(f):
+				check = rule(f.Check)
+			}
+			return el("tr", el("td", findingBadge(r, f)), el("td", check, el("br"), target(f.Target)), el("td", f.Summary)) + nl
 		})
+		if rows == "" {
+			return el("p", el("b", g.Component), " ", counts) + nl
+		}
 		return el("details", el("summary", el("b", g.Component), " ", counts), nl, el("div", class("wide"), el("table", class("all"), el("tbody", nl, rows)))) + nl
-	}))
+	}), el("p", el("small", "Results that are ok are only counted. The JSON report and ", el("code", "ktriage doctor -v"), " list them.")))
 }
 
 func rules(heading string, docs []doc) markup {
@@ -295,15 +305,6 @@ func rules(heading string, docs []doc) markup {
 		return ""
 	}
 	return el("section", class("pages"), nl, el("h2", heading), nl, each(docs, page))
-}
-
-// others are the pages of rules that found nothing: hundreds, so they are folded.
-func others(docs []doc) markup {
-	if len(docs) == 0 {
-		return ""
-	}
-	return el("section", class("pages", "others"), nl, el("details",
-		el("summary", "Other checks run ", el("small", len(docs))), nl, each(docs, page)), nl)
 }
 
 func page(d doc) markup {

@@ -85,7 +85,7 @@ func tableOf(r *report.Report, c collectors.Component, vs []vitals.Vital, before
 			for _, v := range numbers[at{name, target}] {
 				words = append(words, term.Clean(v.String()))
 				if v.Threshold > 0 {
-					limit = "threshold " + edge(v, v.Threshold)
+					limit = "recommended: under " + edge(v, v.Recommended())
 				}
 				spread += buckets(v)
 				if len(numbers[at{name, target}]) == 1 {
@@ -107,15 +107,15 @@ func tableOf(r *report.Report, c collectors.Component, vs []vitals.Vital, before
 	return t
 }
 
-// bar draws a number against its threshold, in the colour of its check's status.
+// bar draws a number against its recommended limit, in the colour of its check's status.
 func bar(v vitals.Vital, status checks.Status) markup {
 	const width = 60
-	if v.Threshold <= 0 || bad(v.Value/v.Threshold) {
+	if v.Threshold <= 0 || bad(v.Value/v.Recommended()) {
 		return ""
 	}
 	size := func(w float64) []any { return []any{attr{"width", fmt.Sprintf("%.1f", w)}, attr{"height", "8"}} }
 	return el("svg", append(size(width), class("bar"), attr{"role", "img"},
-		el("title", fmt.Sprintf("%s; threshold %s", status, edge(v, v.Threshold))),
+		el("title", fmt.Sprintf("%s; recommended: under %s", status, edge(v, v.Recommended()))),
 		el("rect", append(size(width), class("track"))...),
-		el("rect", append(size(width*min(1, max(0, v.Value/v.Threshold))), class("dot", status.String()))...))...)
+		el("rect", append(size(width*min(1, max(0, v.Value/v.Recommended()))), class("dot", status.String()))...))...)
 }

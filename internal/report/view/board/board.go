@@ -18,6 +18,8 @@ import (
 
 // A Board is all that was seen so far.
 type Board struct {
+	leaderChanges leaderChanges
+
 	series  []*series
 	looked  time.Time // when the latest numbers came
 	looks   int
@@ -53,6 +55,7 @@ func (b *Board) Saw(at time.Time, vs []vitals.Vital) {
 	b.looked = at
 	b.looks++
 	for _, v := range vs {
+		b.leaderChanges.add(v)
 		s := b.of(v)
 		if v.Basis == checks.OverLifetime { // it says nothing about now, but that there was nothing to measure
 			if s != nil && s.at.Before(at) {

@@ -54,6 +54,9 @@ func (b *Board) numbers(v View, most int) []string {
 	s := v.screen()
 	for _, t := range tables {
 		s.Table(b.table(v, t.component, slices.DeleteFunc(slices.Clone(t.lines), func(l line) bool { return l.rank > most })))
+		if t.component == collectors.Etcd && most > 1 && b.leaderChanges.isKnown {
+			s.Raw(term.Fit(b.leaderChanges.line(), v.Columns))
+		}
 		if most == spacious {
 			s.Gap()
 		}
@@ -63,6 +66,26 @@ func (b *Board) numbers(v View, most int) []string {
 		return append(s.Lines(), "")
 	}
 	return s.Lines()
+}
+
+// leaderChanges counts those of etcd. One look is too short to show any.
+type leaderChanges struct {
+	isKnown        bool
+	watched, total float64
+}
+
+func (l *leaderChanges) add(v vitals.Vital) {
+	switch {
+	case v.Name != "leader changes":
+	case v.Basis == checks.OverLifetime:
+		l.isKnown, l.total = true, v.Value
+	default:
+		l.watched += v.Value
+	}
+}
+
+func (l leaderChanges) line() string {
+	return term.Pad("  leader changes", labelWidth+gutterWidth) + fmt.Sprintf("%.0f while watching, %.0f since etcd started", l.watched, l.total)
 }
 
 // table has a column for each instance of a component, or for the leader of one whose standbys do no work.
