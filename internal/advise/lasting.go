@@ -100,11 +100,11 @@ func (c Case) atSource(r Repair) Repair {
 		chain.NoPause = "" // the other choice says that
 		steps = append(steps, advice.Step{
 			What: "change the source to " + s.What, Role: s.Role, Risk: s.Risk, Needs: s.Needs,
-			Cost: effect.Cost{GivesUp: s.Cost.GivesUp}, Source: chain.Note(e),
+			Cost: effect.Cost{GivesUp: s.Cost.GivesUp}, Source: chain.Note(e), SourceYAML: chain.YAML(e),
 		})
 		if deletesObject(s.Action) { // the owner may not prune, or the object may make its sync fail
 			s.What, s.Needs = "delete the object if it is still there after the next sync", nil
-			s.Source, s.Reverts, s.Cost.GivesUp = "", "", ""
+			s.Source, s.SourceYAML, s.Reverts, s.Cost.GivesUp = "", "", "", ""
 			steps = append(steps, s)
 		}
 	}

@@ -33,6 +33,7 @@ func (c Case) ownersOf(s advice.Step) (*edit.Object, ownerchain.Chain) {
 func (c Case) withOwner(s advice.Step) advice.Step {
 	if e, chain := c.ownersOf(s); e != nil {
 		s.Source, s.Reverts, s.Lift = chain.Note(e), chain.Warning(), c.liftCommands(chain.Paused...)
+		s.SourceYAML = chain.YAML(e)
 	}
 	return s
 }

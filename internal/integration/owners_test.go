@@ -290,7 +290,7 @@ func TestTheSourceComesFirst(t *testing.T) {
 		},
 		"operator": {
 			[]string{deadWebhook(ofOperator, onPods), "{apiVersion: policy.example.com/v1, kind: Guard, metadata: {name: main}}"},
-			[]string{"Make the change in Guard main: set webhooks[name=guard.example.com].failurePolicy to Ignore"},
+			[]string{"Make the change in Guard main: merge this step's YAML into"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

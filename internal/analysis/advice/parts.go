@@ -21,6 +21,8 @@ type Parts struct {
 	NamesRestart bool `json:"namesRestart,omitempty"`
 	// Source says where a lasting change is made.
 	Source string `json:"source,omitempty"`
+	// SourceYAML has the fields to merge into the object there.
+	SourceYAML string `json:"sourceYAML,omitempty"`
 	// Confined says that the step touches only what is already broken.
 	Confined bool `json:"confined,omitempty"`
 	// Rerun says that the step only repeats the diagnosis with more data. Decides says that the right repair depends on its result.
@@ -33,7 +35,7 @@ func (s Step) Parts() Parts {
 	isRerun := s.Role == checks.Inspect && s.Line.Diagnosis != nil
 	return Parts{
 		Action: s.What, Where: s.where(),
-		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source,
+		If: s.clauses(false, " and "), Unless: s.clauses(true, " or "), SideEffect: s.sideEffect(), Source: s.Source, SourceYAML: s.SourceYAML,
 		Confined: s.Cost.Confined, NamesRestart: s.Cost.NamesRestart, Rerun: isRerun, Decides: isRerun && s.Purpose != "",
 	}
 }

@@ -62,6 +62,8 @@ type Step struct {
 	Cost        effect.Cost
 	// Source says where a lasting change is made, if a distribution or a tool would revert this one.
 	Source string
+	// SourceYAML is that of [Parts].
+	SourceYAML string
 	// Reverts says that the object's owner reverts the edit by itself, or may. It is empty if the edit lasts.
 	Reverts string
 	// Lift has the commands that end the pause which the step makes, or ktriage's earlier pauses that protect its edit.

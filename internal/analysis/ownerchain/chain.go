@@ -146,6 +146,9 @@ const longestValue = 500
 // describe lists the fields of an edit with their new values, after a colon.
 func (c Chain) describe(e *edit.Object) string {
 	object := ownership.Ref{Kind: cmp.Or(c.Kind, e.Resource), Namespace: e.Namespace, Name: e.Name}.String()
+	if c.YAML(e) != "" {
+		return ": merge this step's YAML into " + object
+	}
 	var clauses []string
 	for _, change := range e.Changes {
 		if change.Op == edit.Delete {

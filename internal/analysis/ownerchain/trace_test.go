@@ -131,7 +131,7 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		note    string
 	}{
 		{"Kustomization", flux(ofKustomization, "", ""), Reverted, "the object is managed by Flux (Kustomization cd/apps), " +
-			"which reverts this edit within 10m. Make the change in " + inFleet + ": set " + cpuPath + " to 1"},
+			"which reverts this edit within 10m. Make the change in " + inFleet + ": merge this step's YAML into"},
 		{"suspended", flux(ofKustomization, "suspend: true", ""), AtRisk, "once it is no longer suspended"},
 		{"skipped", flux(ofKustomization+", annotations: {kustomize.toolkit.fluxcd.io/ssa: ifnotpresent}", "", ""), Kept, "keeps this edit"},
 		{"ignored field", flux(ofKustomization, "ignore: [{paths: [/spec/template/spec/containers/1]}]", ""), AtRisk, "ignores changes"},
@@ -141,7 +141,7 @@ func TestTheNoteNamesTheSourceAndTheRevert(t *testing.T) {
 		{"removed from Git", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", commit)), Disowned, "will not revert"},
 		{"outdated inventory", flux(ofKustomization, "", fmt.Sprintf(inventory, "api", "newer")), Reverted, "10m"},
 		{"unreadable settings", flux(ofKustomization, "", "").with(kustomizations, forbidden), Likely, "when it next reconciles. Make the change in " +
-			"the source of Kustomization cd/apps: set " + cpuPath + " to 1 in Deployment shop/web. ktriage could not read Kustomization cd/apps (forbidden)"},
+			"the source of Kustomization cd/apps: merge this step's YAML into Deployment shop/web. ktriage could not read Kustomization cd/apps (forbidden)"},
 		{"missing repository", flux(ofKustomization, "", "").with(repositories, ""), Reverted, "path ./prod of GitRepository cd/fleet"},
 
 		{"HelmRelease", helmRelease(""), AtRisk, "at the next upgrade of the release. Make the change in the values of HelmRelease cd/web " +
@@ -271,7 +271,7 @@ func TestTheNoteHasEveryChangeOfAnEdit(t *testing.T) {
 		{Op: edit.SetRootZone, Name: ".:53"}:                          "root zone to .:53",
 		{Op: edit.Set, Name: "a", Value: strings.Repeat("x", 10_000)}: "set a to the value that ktriage fix shows with --dry-run",
 	} {
-		e := editOf(change, setCPU)
+		e := editOf(change, setCPU, edit.Change{Op: edit.Remove, Name: "b"}) // YAML cannot say the last one
 		if got := Trace(flux(ofKustomization, "", "").reader(t), e).Note(e); !strings.Contains(got, want+", and set "+cpuPath) {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -61,13 +61,13 @@ func plansUnderPausesOf(record *sequence.Record, all []*sequence.Record) []*sequ
 
 // addSources says what is left to change in the sources of the objects that a plan has edited, and which pauses to lift then.
 func addSources(s *layout.Screen, record *sequence.Record) {
-	var notes []string
+	var notes []answer.Line
 	for _, step := range record.Steps {
 		if parts := step.Remedy.Parts; step.State == sequence.Done && parts != nil && parts.Source != "" {
-			notes = append(notes, layout.Sentence(parts.Source))
+			notes = append(notes, answer.Line{Text: layout.Sentence(parts.Source), YAML: parts.SourceYAML})
 		}
 	}
-	s.Row("Source", slices.Compact(notes)...)
+	part.Row(s, "Source", slices.CompactFunc(notes, func(a, b answer.Line) bool { return a.Text == b.Text && a.YAML == b.YAML })...)
 	var lifts []answer.Line
 	for _, step := range record.Steps { // a parent comes first, so that its child resumes with the corrected spec
 		for _, lift := range step.Remedy.Lift {

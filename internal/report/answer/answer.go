@@ -95,6 +95,8 @@ type Line struct {
 	// Details are further sentences. Those of a step must be read before its command is run.
 	Details []string `json:"details,omitempty"`
 	Command string   `json:"command,omitempty"`
+	// YAML is for the source of the object that a step edits. It has several lines.
+	YAML string `json:"yaml,omitempty"`
 	// Seconds is the time that one stage of a request takes, and Share its part of the whole.
 	Seconds float64 `json:"seconds,omitempty"`
 	Share   float64 `json:"share,omitempty"`

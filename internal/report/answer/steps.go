@@ -70,8 +70,10 @@ func withoutRepetition(step report.Remedy, earlier []report.Remedy) report.Remed
 		return step
 	}
 	parts, last := *step.Parts, earlier[len(earlier)-1]
-	if slices.ContainsFunc(earlier, func(s report.Remedy) bool { return s.Parts != nil && s.Parts.Source == parts.Source }) {
-		parts.Source = step.Reverts
+	if slices.ContainsFunc(earlier, func(s report.Remedy) bool {
+		return s.Parts != nil && s.Parts.Source == parts.Source && s.Parts.SourceYAML == parts.SourceYAML
+	}) {
+		parts.Source, parts.SourceYAML = step.Reverts, ""
 	}
 	if step.Then && last.Parts != nil && step.GivesUp != "" && step.GivesUp == last.GivesUp && step.Restarts == "" {
 		elsewhere := *last.Parts
@@ -129,6 +131,7 @@ func verifyLine(step report.Remedy) Line {
 func OfStep(step report.Remedy) Line {
 	line := Line{Text: layout.Sentence(step.Title), Command: step.Command} // the title of an older report has it all
 	if parts := step.Parts; parts != nil {
+		line.YAML = parts.SourceYAML
 		clauses := strings.Split(parts.Action, "; ") // the first has the verb, and the others explain it
 		line.Text = layout.Sentence(action(step, clauses[0]))
 		explanations := clauses[1:]

@@ -2,6 +2,7 @@ package html
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/ktriage/ktriage/internal/report/answer"
 )
@@ -34,7 +35,10 @@ func answerLine(line answer.Line) markup {
 		prose = fmt.Sprintf("%d. %s", line.Number, prose)
 	}
 	status := when(line.Status != nil, func() markup { return badge(*line.Status) + " " })
-	return when(prose != "", func() markup { return el("p", shareBar(line.Share), status, prose) }) + when(line.Command != "", func() markup { return el("pre", line.Command) })
+	fragment := when(line.YAML != "", func() markup {
+		return el("pre", each(strings.Split(line.YAML, "\n"), func(row string) markup { return text(row) + nl }))
+	})
+	return when(prose != "", func() markup { return el("p", shareBar(line.Share), status, prose) }) + fragment + when(line.Command != "", func() markup { return el("pre", line.Command) })
 }
 
 // shareBar draws the part of a latency that one stage takes. Other lines have no share.

@@ -45,6 +45,9 @@ func item(b *bufio.Writer, line answer.Line) {
 	if text != "" {
 		b.WriteString(marker + paragraph(text) + "\n")
 	}
+	if line.YAML != "" {
+		fence(b, "yaml", line.YAML)
+	}
 	if line.Command != "" {
 		fence(b, "sh", line.Command)
 	}

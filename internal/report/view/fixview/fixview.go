@@ -2,6 +2,7 @@
 package fixview
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,6 +82,7 @@ func Choices(s *layout.Screen, repairs []report.Repair, withCommands bool) {
 		for _, step := range repair.Steps {
 			of := lineOf(step)
 			line.Details = slices.Concat(line.Details, []string{of.Text}, of.Details)
+			line.YAML = cmp.Or(line.YAML, of.YAML)
 		}
 		switch {
 		case repair.Plan == nil:

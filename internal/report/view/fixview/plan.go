@@ -38,6 +38,7 @@ func Plan(s *layout.Screen, steps []Step, total int) {
 	steps = slices.Clone(steps)
 	for i := range steps {
 		steps[i].leaveRestartToPreview()
+		steps[i].leaveYAMLToResult()
 		steps[i].leaveOwnerToRemedy()
 	}
 	list(s, steps, total, lineOf)
@@ -69,6 +70,15 @@ func (step *Step) leaveRestartToPreview() {
 	if step.Parts != nil && isInPreview(step.Parts.SideEffect) {
 		parts := *step.Parts
 		parts.SideEffect = ""
+		step.Parts = &parts
+	}
+}
+
+// leaveYAMLToResult keeps only the warning of a note that leads to YAML. The result has both, where the operator needs them.
+func (step *Step) leaveYAMLToResult() {
+	if step.Parts != nil && step.Parts.SourceYAML != "" {
+		parts := *step.Parts
+		parts.Source, parts.SourceYAML = step.Reverts, ""
 		step.Parts = &parts
 	}
 }

@@ -3,6 +3,7 @@ package part
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/report/answer"
@@ -39,6 +40,9 @@ func Row(s *layout.Screen, label string, lines ...answer.Line) {
 				s.Hang(lead, layout.Plain, text)
 				lead = term.Pad("", term.Columns(lead))
 			}
+		}
+		for text := range strings.Lines(line.YAML) {
+			s.Raw(lead + "    " + s.Paint(layout.Plain, strings.TrimSuffix(text, "\n")))
 		}
 		if line.Command != "" {
 			s.Raw(lead + "  " + s.Paint(layout.Code, line.Command))
