@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/edit"
 )
 
 // Account tells what the steps that a journal calls done changed, each from what
@@ -67,4 +68,26 @@ func Account(p *Plan, rs []Record) []string {
 		out = append(out, checks.Count(deleted, "Event")+" deleted")
 	}
 	return out
+}
+
+// Result is the headline of a plan that has finished.
+func Result(p *Plan, rs []Record) string {
+	var before, after float64
+	var members int
+	for _, r := range rs {
+		switch {
+		case r.Kind == Defragment && r.Event == Began:
+			before = max(before, r.Before["size"])
+		case r.Kind == Defragment && r.Event == Done:
+			after = max(after, r.After["size"])
+			members++
+		case r.Kind == Snapshot && r.Event == Acted && p.Recipe == edit.SaveSnapshot && r.Outcome[OutVerified] == Yes:
+			size, _ := strconv.ParseInt(r.Outcome["bytes"], 10, 64)
+			return fmt.Sprintf("Saved %s (%s) from %s, and verified its hash", r.Outcome[OutFile], checks.Bytes(size), r.Target.Name)
+		}
+	}
+	if p.Recipe == edit.Defragment && before > 0 && after > 0 {
+		return fmt.Sprintf("Defragmented %s, from %s to %s", checks.Count(members, "member"), checks.Bytes(int64(before)), checks.Bytes(int64(after)))
+	}
+	return fmt.Sprintf("%s has finished its %s", p.Recipe, checks.Count(len(p.Steps), "step"))
 }

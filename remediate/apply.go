@@ -257,7 +257,7 @@ func (r *Run) step(ctx context.Context, g *gate, n int, s Step, touched bool) (c
 			return stop(err)
 		}
 	}
-	after, err := r.settle(ctx, n, s, clears)
+	after, err := r.settle(ctx, n, s, clears, took)
 	if err != nil {
 		return stop(err)
 	}
@@ -329,47 +329,6 @@ func (r *Run) wait(ctx context.Context, n int, s Step) error {
 	}
 	r.say("%s waits until %s, its earliest start", r.stepName(n), at.Format("15:04:05 MST"))
 	return r.Clock.Sleep(ctx, d)
-}
-
-// poll is how often is looked whether the cluster is whole.
-const poll = 2 * time.Second
-
-// remind is how often a step that waits says what for.
-const remind = 15 * time.Second
-
-// settle waits, for as long as the operator wants to at least, until all that
-// the step must bring about is seen.
-func (r *Run) settle(ctx context.Context, n int, s Step, clears []*checks.Check) ([]checks.Finding, error) {
-	began := r.Clock.Now()
-	if k := s.Action.Kind; k == Defragment || k == StopMember || k == MoveLeader && r.Plan.Subject == nil {
-		if n < len(r.Plan.Steps) && r.Plan.Options.Settle > 0 {
-			what := "the cluster to settle"
-			if k == StopMember {
-				what = "the kubelet to stop etcd"
-			}
-			r.say("%s waits %s for %s", r.stepName(n), r.Plan.Options.Settle, what)
-			if err := r.Clock.Sleep(ctx, time.Duration(r.Plan.Options.Settle)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	for due := r.Clock.Now().Add(poll); ; {
-		fs := r.look(ctx, clears)
-		err := demand(clears, fs)
-		if err == nil {
-			return fs, nil
-		}
-		if now := r.Clock.Now(); !now.Before(due) && ctx.Err() == nil {
-			r.say("%s is waiting: %v", r.stepName(n), err)
-			due = now.Add(remind)
-		}
-		if r.Clock.Now().Sub(began) > time.Duration(r.Plan.Options.SettleLimit+r.Plan.Options.Settle) {
-			return nil, fmt.Errorf("the cluster is not healthy after %s: %w", checks.Span(r.Clock.Now().Sub(began)), err)
-		}
-		if err := r.Clock.Sleep(ctx, poll); err != nil {
-			return nil, err
-		}
-	}
 }
 
 func (r *Run) halt(h *Halt) error {

@@ -112,7 +112,7 @@ func TestNothingIsJudgedByWhatWasSeenBeforeAnAction(t *testing.T) {
 
 func planOf(t *testing.T) (*Plan, *fake) {
 	t.Helper()
-	p, err := make3(t, &Defrag, Options{Settle: edit.DefaultSettle}, nil)
+	p, err := make3(t, &Defrag, Options{Settle: Duration(36 * time.Second)}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestApplyTakesAllSteps(t *testing.T) {
 	if !slices.Equal(f.did, fourSteps) {
 		t.Errorf("did %q", f.did)
 	}
-	if took := f.now.Sub(checktest.Now); took < 3*time.Duration(edit.DefaultSettle) {
+	if took := f.now.Sub(checktest.Now); took < 3*time.Duration(p.Options.Settle) {
 		t.Errorf("it took %s: the pauses between members are missing", took)
 	}
 	rs, _, err := ReadJournal(&f.log, p.Digest)

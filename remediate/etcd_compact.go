@@ -17,46 +17,22 @@ import (
 var CompactHistory = Recipe{
 	ID:    edit.Compact,
 	Title: "compact etcd history older than --keep",
-	Doc: `Compacts to a revision known to be at least --keep old, from an earlier run or from
-the API server's own compaction. If none is known, it waits until the current
-revision is that old. Current data is unchanged. etcd reuses the freed pages;
-etcd-defrag returns them to the file system.`,
+	Doc: `Compacts to the newest revision that is known to be at least --keep old, from an
+earlier run or from the API servers' own compaction. It waits for the current
+revision to become that old only if none is known and no API server compacts.
+Current data is unchanged. etcd reuses the freed pages; etcd-defrag returns them
+to the file system.`,
 	plan: planCompact,
 }
 
 func planCompact(p *planner) error {
-	if p.Options.Aggressive {
-		return p.compactAll()
+	if isSettled, err := p.compactAtOnce(); isSettled || err != nil {
+		return err
 	}
-	keep := p.keep()
-	h, gap := etcd.HistoryMetrics.Of(p.snap, target(p.State.Leader))
-	if gap != nil {
-		p.note("the revision history is unknown: %v", gap)
-	} else {
-		p.note("%s", historyWords(h))
-	}
-	turn, turnGap := etcd.CompactorTurn.One(p.snap)
-	if gap == nil && turnGap == nil {
-		if interval, ok := p.compacts(); ok && turn.Target == h.Compacted && h.Compacted > 0 && h.HasAge && h.SinceCompaction >= 0 && h.SinceCompaction+interval <= keep {
-			p.note("API servers compact every %s, most recently %s ago, up to the previous cycle's revision. Nothing "+
-				"older than --keep %s is left",
-				checks.Span(interval), checks.Span(h.SinceCompaction), checks.Span(keep))
-			return nil
-		}
-	}
-	// What is known of the past can be done at once.
-	rev, age, how := p.dated(keep, h, turn)
-	if rev > 0 && (gap != nil || rev > h.Compacted) {
-		p.compactToDated(rev, age, how)
-		if age <= datedEnough*keep {
-			return nil
-		}
-	} else {
-		p.note("no revision is known to be %s old: the step waits until the current one is. A plan saved at least "+
-			"that long ago does not wait", checks.Span(keep))
-	}
-	return p.compact(keep, fmt.Sprintf("history older than %s will be compacted; earlier revisions' ages are "+
-		"unknown, so the current revision is used once it is that old", checks.Span(keep)))
+	keep := checks.Span(p.keep())
+	p.note("no revision is known to be %s old: the step waits until the current one is. A plan saved at least that long ago does not wait", keep)
+	return p.compact(p.keep(), "history older than "+keep+" will be compacted; earlier revisions' ages are unknown, "+
+		"so the current revision is used once it is that old")
 }
 
 // keep returns how much history a compaction leaves.
@@ -69,34 +45,48 @@ func (p *planner) compactAll() error {
 	return p.compact(0, "all history will be compacted")
 }
 
-// compactToDated adds the step for a result of [planner.dated].
-func (p *planner) compactToDated(rev int64, age time.Duration, how string) {
-	keep := p.keep()
-	p.compactTo(rev, p.snap.At.Add(-age).Add(keep), keep,
-		fmt.Sprintf("history older than %s will be compacted; revision %d was current %s ago: %s", checks.Span(keep), rev, checks.Span(age), how))
-}
-
-// compactAtOnce adds a compaction that need not wait, or a note on why there is none.
-func (p *planner) compactAtOnce() error {
+// compactAtOnce adds a compaction that need not wait, or a note on why the API servers leave nothing for one.
+// It reports whether it has done either.
+func (p *planner) compactAtOnce() (isSettled bool, _ error) {
 	if p.Options.Aggressive {
-		return p.compactAll()
+		return true, p.compactAll()
 	}
+	keep := p.keep()
 	h, gap := etcd.HistoryMetrics.Of(p.snap, target(p.State.Leader))
-	turn, _ := etcd.CompactorTurn.One(p.snap) // without it, only earlier runs date a revision
-	if rev, age, how := p.dated(p.keep(), h, turn); rev > 0 && (gap != nil || rev > h.Compacted) {
-		p.compactToDated(rev, age, how)
-		return nil
-	}
-	if gap == nil {
+	if gap != nil {
+		p.note("the revision history is unknown: %v", gap)
+	} else {
 		p.note("%s", historyWords(h))
 	}
-	p.note("nothing is compacted, because none of the history is known to be older than %s; --aggressive compacts all of it", checks.Span(p.keep()))
-	return nil
+	turn, turnGap := etcd.CompactorTurn.One(p.snap) // without it, only earlier runs date a revision
+	if rev, age, how := p.dated(keep, h, turn); rev > 0 && (gap != nil || rev > h.Compacted) {
+		p.compactTo(rev, p.snap.At.Add(-age).Add(keep), keep,
+			fmt.Sprintf("history older than %s will be compacted; revision %d was current %s ago: %s", checks.Span(keep), rev, checks.Span(age), how))
+		return true, nil
+	}
+	if turn.Target > max(0, h.Compacted) {
+		p.compactTo(turn.Target, p.snap.At, keep, fmt.Sprintf("the API servers have chosen revision %d for their own last compaction", turn.Target))
+		return true, nil
+	}
+	if turnGap != nil || !p.isCompactedByServers(h, turn) {
+		return false, nil
+	}
+	p.note("the API servers are set to compact etcd themselves, and no revision that is left is known to be older than %s", checks.Span(keep))
+	p.note("a run in %s can compact up to the current revision; --aggressive does so now, and makes every watch restart", checks.Span(keep))
+	return true, nil
 }
 
-// datedEnough is up to how many times --keep a dated revision may be old for the
-// history since to be let be.
-const datedEnough = 2
+// isCompactedByServers reports whether waiting for the current revision to age would be no faster than the API servers. They drop
+// a revision after one to two of their intervals.
+func (p *planner) isCompactedByServers(h etcd.History, turn etcd.Compactor) bool {
+	if interval, isKnown := p.compacts(); isKnown {
+		isNew := h.Compacted <= 0
+		hasStalled := (h.HasAge && h.SinceCompaction > p.keep()) || (turn.Written == 0 && !isNew)
+		return 2*interval <= p.keep() && !hasStalled
+	}
+	isRecent := h.HasAge && h.SinceCompaction >= 0 && h.SinceCompaction <= p.keep()/2
+	return h.Compacted > 0 && turn.Target == h.Compacted && isRecent
+}
 
 // clockMargin is by how much a member's clock may be behind this machine's:
 // certificates and leases make trouble long before.

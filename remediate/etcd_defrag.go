@@ -47,8 +47,10 @@ func (p *planner) ruleText() string {
 
 func planDefrag(p *planner) error {
 	if p.Options.Compact {
-		if err := p.compactAtOnce(); err != nil {
+		if isSettled, err := p.compactAtOnce(); err != nil {
 			return err
+		} else if !isSettled {
+			p.note("nothing is compacted, because none of the history is known to be older than %s; --aggressive compacts all of it", checks.Span(p.keep()))
 		}
 	} else if p.Options.Aggressive || p.keep() != time.Duration(edit.DefaultKeep) {
 		return refusef("add --compact", "--aggressive and --keep apply only to a compaction")

@@ -18,7 +18,11 @@ var SaveSnapshot = Recipe{
 	Title: "save an etcd snapshot and verify its hash",
 	Doc: `Streams one member's database, preferably a follower's, to a file with mode 0600. The
 file appears only when it is complete, and holds every Secret of the cluster. It
-works without quorum, under any alarm and during an upgrade.`,
+works without quorum, under any alarm and during an upgrade.
+
+If the file is a directory, the snapshot is named after the cluster and the time.
+--retain N then deletes all but the newest N of this cluster, once the new one is
+verified. It deletes none if the new one is damaged or holds the alarm CORRUPT.`,
 	plan: func(p *planner) error { return p.snapshot("a snapshot was requested") },
 }
 
@@ -58,10 +62,13 @@ func (p *planner) snapshot(why string) error {
 			p.note("the snapshot takes %s on the data disk of %s until it is copied out", checks.Bytes(size), m.Name)
 			if p.Recipe == edit.SaveSnapshot {
 				args[ArgMustCopy] = "true"
-				p.note("upstream's distroless etcd image cannot copy it out; nothing is saved then, so run this on a control-plane node")
+				p.note("upstream's distroless etcd image cannot copy it out; nothing is saved then, so use --ssh instead")
 			}
 		}
 		p.noteOwnBackup()
+		if n := p.Options.Retain; n > 0 {
+			p.note("once it is verified, this cluster's older snapshots in that directory are deleted, except for the newest %d", n-1)
+		}
 		p.add(Step{
 			Action: Action{Kind: Snapshot, Target: target(m.Name), Args: args},
 			Why:    why,

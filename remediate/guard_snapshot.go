@@ -28,7 +28,7 @@ func (p *Plan) checkSnapshot(outcome Outcome) error {
 	unknown := &safety.Unknown{
 		Subject: "the integrity of " + outcome[OutFile], Cause: errors.New(reason), Cost: safety.Data,
 		Worst:  "it may be impossible to restore",
-		Access: "verify the file on its node with the command that was printed, or save a snapshot there, without --etcd-via exec",
+		Access: "verify the file on its node with the command that was printed, or save a snapshot with --ssh in place of --etcd-via exec",
 	}
 	if p.reliesOnSnapshot() {
 		unknown.Access += "; then repeat the recipe with --no-snapshot"

@@ -73,10 +73,6 @@ func (r *Recipe) ChangesMembership() bool {
 // peerWindow is how long the leader is watched for traffic from the subject: 30 heartbeats by default.
 const peerWindow = 3 * time.Second
 
-// kubeletDelay is the pause after StopMember. A crash-looping etcd holds no lock between restarts,
-// and one that the kubelet was just starting would bootstrap a new cluster in the emptied directory.
-const kubeletDelay = Duration(10 * time.Second)
-
 func membershipFacts(Options, time.Time) []collectors.Any {
 	return append(stateFacts(), etcd.TimedReads, etcd.UpkeepKeys, etcd.PeerMetrics, cluster.Instances, dataConsistency, recovery.Surveyed, diskSpace)
 }
@@ -99,7 +95,7 @@ func (p *planner) firstDown() (etcd.Member, bool) {
 
 // takeSubject starts a plan about one member, if the others can do without it.
 func (p *planner) takeSubject(s Subject) error {
-	p.Subject, p.Options.Settle = &s, min(p.Options.Settle, kubeletDelay)
+	p.Subject, p.Options.Settle = &s, min(p.Options.Settle, edit.KubeletDelay)
 	members, _ := etcd.Members.One(p.snap)
 	voters := slices.DeleteFunc(p.Survivors(), func(m MemberState) bool { return p.status(m.Name).Learner })
 	if len(voters) < members.Quorum() {

@@ -45,6 +45,8 @@ func CheckOptions(o Options) error {
 	switch {
 	case o.Quota < 0:
 		return fmt.Errorf("--quota-backend-bytes %d is negative", o.Quota)
+	case o.Retain < 0:
+		return fmt.Errorf("--retain %d is negative", o.Retain)
 	case o.SettleLimit <= 0:
 		return fmt.Errorf("--settle-timeout must be above 0, got %s", o.SettleLimit)
 	case o.Aggressive && o.Keep != 0 && o.Keep != edit.DefaultKeep:

@@ -212,7 +212,12 @@ func (p *planner) foresee(i int, guards []*checks.Check) error {
 		if asksKubernetes := d.Finding.Check == "cure-halt" || d.Finding.Check == "cure-kubernetes"; asksKubernetes && d.Finding.Gap != nil && p.Recipe == edit.Defragment {
 			hint = cmp.Or(d.Finding.Gap.Remedy, "see ktriage doctor") + "; if the API server is absent or down, use --without-kubernetes"
 		}
-		return &Refusal{fmt.Errorf("not now: %w", err), hint}
+		refusal := &Refusal{fmt.Errorf("not now: %w", err), hint}
+		if consent := p.consentFor(d.Finding, p.Steps[i]); consent != nil {
+			consent.Err = refusal
+			return consent
+		}
+		return refusal
 	}
 	return err
 }
@@ -231,7 +236,7 @@ var hints = map[checks.ID]string{
 	"cure-min-interval":    "lower --min-interval",
 	"cure-kubernetes":      "see ktriage doctor; if the API server is down, use --without-kubernetes",
 	"cure-halt":            "delete the ConfigMap kube-system/" + cluster.HaltName + " and the etcd key " + etcd.HaltKey + " to allow it; if the API server does not answer, use --without-kubernetes",
-	"cure-snapshot":        "make one: ktriage fix etcd-snapshot",
+	"cure-snapshot":        "make one: ktriage etcd snapshot",
 	"cure-defrag-inflight": "wait until it is done, and see who started it: kubectl get cronjobs -A",
 	"cure-apiserver-calm":  "see ktriage doctor; deletions would make it worse",
 	"cure-successor":       "wait, or choose another member: ktriage fix etcd-move-leader --to MEMBER",

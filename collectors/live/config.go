@@ -66,6 +66,9 @@ type Config struct {
 	// etcdTimeout is the least time that a connected etcd member gets for a call. See [Source.WaitForEtcd].
 	etcdTimeout time.Duration
 
+	// selection, on the node of an [EtcdRelay], is the cluster that the near end's kubeconfig selects.
+	selection *selectedCluster
+
 	// LocalEtcds returns the settings of the etcd processes on this machine, by flag name. It may be nil.
 	LocalEtcds func() []map[string]string
 	// LocalAPIServer returns the flags of the API server on this machine, by name. It may be nil.
@@ -82,6 +85,8 @@ type EtcdFlags struct {
 
 	// ViaExec reaches each member through etcdctl in its pod. The other fields are then unused.
 	ViaExec bool
+	// Relay, if set, reaches etcd from a node, with that node's certificates.
+	Relay *EtcdRelay
 	// Fallback are endpoints discovered earlier, for when the API server no longer answers.
 	Fallback []string
 

@@ -16,7 +16,7 @@ import (
 )
 
 const etcdRemedy = "give a client certificate for etcd: --etcd-cacert, --etcd-cert and --etcd-key, " +
-	"or run on a control-plane node as root; if etcd runs in pods, --etcd-via exec needs neither"
+	"or run on a control-plane node as root; --ssh needs neither, nor does --etcd-via exec if etcd runs in pods"
 
 // askEtcd answers etcd://host:port/…: gRPC to a Call, HTTP to the rest.
 func (s *Source) askEtcd(ctx context.Context, a attempt, u *url.URL) (*collectors.Reply, *collectors.Gap) {

@@ -100,7 +100,7 @@ func (s *Source) execEtcd(ctx context.Context, a attempt, u *url.URL) (*collecto
 func explainExec(ctx context.Context, err error, within time.Duration) failure {
 	switch {
 	case status.Code(err) == codes.Unimplemented:
-		return failure{reason: collectors.NotAsked, words: status.Convert(err).Message(), remedy: etcd.Remedy}
+		return failure{reason: collectors.NotAsked, words: status.Convert(err).Message(), remedy: "replace --etcd-via exec with --ssh, or run ktriage as root on a control-plane node"}
 	case ctx.Err() != nil || !errors.As(err, new(*etcdexec.StreamError)):
 		return explainRPC(ctx, err, &link{}, within)
 	case apierrors.IsForbidden(err):

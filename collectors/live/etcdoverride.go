@@ -6,11 +6,12 @@ import "github.com/ktriage/ktriage/collectors"
 // source's limits and cost. Call done to close its connections.
 func (s *Source) EtcdStore(resource string) (view collectors.Source, done func()) {
 	v := &Source{
-		config: s.config, limit: s.limit, tunnels: s.tunnels, kube: s.kube,
+		config: s.config, limit: s.limit, tunnels: s.tunnels, kube: s.kube, relay: newRelayState(),
 		breaker: newBreaker(), looks: newLooks(s.config.MinQueueWait), transports: newTransports(), etcd: newMembers(),
 	}
 	v.config.Etcd.Store, v.config.Etcd.ViaExec, v.config.Etcd.Fallback = resource, false, nil
 	return v, func() {
+		v.closeRelayed()
 		v.etcd.close()
 		v.transports.close()
 	}

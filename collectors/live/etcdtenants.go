@@ -61,9 +61,6 @@ func derOf(bundle []byte) (der []byte) {
 
 // selection answers config:/selected-cluster.
 func (s *Source) selection() etcd.Selection {
-	k, gap := s.kube()
-	if gap != nil {
-		return etcd.Selection{IsNone: s.selectsNoCluster()}
-	}
-	return etcd.Selection{CA: derOf(k.trustedCA())}
+	selected := s.selectedCluster()
+	return etcd.Selection{IsNone: selected.IsNone, CA: derOf(selected.CA)}
 }

@@ -42,6 +42,9 @@ func (s *Source) askGiven(way string, u *url.URL) (*collectors.Reply, *collector
 			return asJSON(way, etcd.Access{Origin: etcd.InPods})
 		}
 		a := s.config.findEtcd(u.Query())
+		if isRelayed := s.config.selection != nil; isRelayed && a.origin == etcd.FromCluster && !s.selectsOwnNode(a.files) {
+			a.origin = etcd.Named // the cluster's addresses may lead elsewhere from this node, so only etcd's data can identify it
+		}
 		s.etcd.adopt(a)
 		return asJSON(way, etcd.Access{
 			Endpoints: a.endpoints, EndpointsFrom: a.endpointsFrom, Origin: a.origin,

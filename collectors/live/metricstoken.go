@@ -19,21 +19,31 @@ import (
 // metricsTokenLifetime is the shortest that the API server grants.
 const metricsTokenLifetime = 10 * time.Minute
 
-// A metricsToken is the current token of Config.MetricsAccount.
+// DefaultMetricsAccount is the ServiceAccount that ktriage permissions --for creates. It is not in kube-system, whose
+// ServiceAccounts often have roles as a group, nor in a namespace in which tenants could create it.
+var DefaultMetricsAccount = types.NamespacedName{Namespace: "kube-public", Name: "ktriage-metrics"}
+
+// A metricsToken is the current token of the metrics account.
 type metricsToken struct {
 	mu      sync.Mutex
 	value   string
+	refusal *collectors.Gap // of the default account, which most clusters lack
 	renewAt time.Time
 }
 
-// usesMetricsToken reports whether a request to a pod carries the token of Config.MetricsAccount.
+// usesMetricsToken reports whether a request to a pod carries the token of the metrics account. Without Config.MetricsAccount,
+// only a user who has nothing but a token tries the default one.
 func (s *Source) usesMetricsToken(k *kube, p podPort, path string) bool {
-	return s.config.MetricsAccount.Name != "" && k != nil && p.tls && path == "/metrics"
+	if k == nil || !p.tls || path != "/metrics" {
+		return false
+	}
+	hasCertificate := k.transport.HasCertAuth()
+	return s.config.MetricsAccount.Name != "" || (k.hasToken() && !hasCertificate && !s.config.ForwardToken)
 }
 
 // metricsAccount is Config.MetricsAccount, by default in the kubeconfig's namespace. In a pod, that is the pod's own.
 func (s *Source) metricsAccount(k *kube) types.NamespacedName {
-	account := s.config.MetricsAccount
+	account := cmp.Or(s.config.MetricsAccount, DefaultMetricsAccount)
 	account.Namespace = cmp.Or(account.Namespace, k.given.Namespace)
 	return account
 }
@@ -44,7 +54,7 @@ func (s *Source) currentMetricsToken(ctx context.Context, a attempt, k *kube) (s
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if time.Now().Before(t.renewAt) {
-		return t.value, nil
+		return t.value, t.refusal
 	}
 	account := s.metricsAccount(k)
 	who := "request a token of ServiceAccount " + account.String()
@@ -63,6 +73,9 @@ func (s *Source) currentMetricsToken(ctx context.Context, a attempt, k *kube) (s
 	}
 	reply, gap := judge(who, collectors.List, got)
 	if gap != nil {
+		if s.config.MetricsAccount.Name == "" && got.StatusCode < http.StatusInternalServerError {
+			t.value, t.refusal, t.renewAt = "", gap, time.Now().Add(time.Minute)
+		}
 		return "", gap
 	}
 	defer reply.Body.Close()
@@ -70,7 +83,7 @@ func (s *Source) currentMetricsToken(ctx context.Context, a attempt, k *kube) (s
 	if err := json.NewDecoder(io.LimitReader(reply.Body, maxMessage)).Decode(&granted); err != nil || granted.Status.Token == "" {
 		return "", collectors.Gapf(collectors.Malformed, "%s: the reply has no token", who)
 	}
-	t.value, t.renewAt = granted.Status.Token, time.Now().Add(metricsTokenLifetime/2)
+	t.value, t.refusal, t.renewAt = granted.Status.Token, nil, time.Now().Add(metricsTokenLifetime/2)
 	return t.value, nil
 }
 

@@ -70,3 +70,30 @@ func TestAnUnverifiedComponentGetsOnlyTheMetricsToken(t *testing.T) {
 		})
 	}
 }
+
+func TestATokenUserTriesTheDefaultAccountOnce(t *testing.T) {
+	for status, wantSent := range map[int]string{http.StatusCreated: "Bearer weak", http.StatusForbidden: ""} {
+		ca := newAuthority(t, "cluster")
+		var requests atomic.Int64
+		api := newServer(t, ca.issue(t, "127.0.0.1").pair(t), func(w http.ResponseWriter, r *http.Request) {
+			if requests.Add(1); r.URL.Path != "/api/v1/namespaces/kube-public/serviceaccounts/ktriage-metrics/token" {
+				t.Errorf("unexpected request: %s %s", r.Method, r.URL)
+			}
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(status)
+			io.WriteString(w, `{"kind":"Status","status":{"token":"weak"}}`)
+		})
+		scheduler := newServer(t, newAuthority(t, "self").issue(t, "localhost").pair(t), func(_ http.ResponseWriter, r *http.Request) {
+			if got := r.Header.Get("Authorization"); got != wantSent {
+				t.Errorf("after HTTP %d, the scheduler got %q, want %q", status, got, wantSent)
+			}
+		})
+		s := newSource(t, Config{Kubeconfig: kubeconfigFor(api.URL, ca), NodeName: "cp-1"})
+		for range 2 {
+			fetch(t, s, collectors.Request{Verb: collectors.Get, URL: "pod+https://cp-1@kube-system/kube-scheduler-cp-1:" + scheduler.port() + "/metrics"})
+		}
+		if got := requests.Load(); got != 1 {
+			t.Errorf("after HTTP %d, got %d requests for a token, want 1", status, got)
+		}
+	}
+}

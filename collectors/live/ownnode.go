@@ -7,15 +7,33 @@ import (
 	"github.com/ktriage/ktriage/internal/kube/distro"
 )
 
+// A selectedCluster is what the kubeconfig says about its cluster.
+type selectedCluster struct {
+	IsNone bool   // there is no kubeconfig
+	CA     []byte // its CA bundle; may be empty
+	Host   string // of its server; empty if the kubeconfig cannot be used
+}
+
+func (s *Source) selectedCluster() selectedCluster {
+	if s.config.selection != nil {
+		return *s.config.selection
+	}
+	k, gap := s.kube()
+	if gap != nil {
+		return selectedCluster{IsNone: s.selectsNoCluster()}
+	}
+	return selectedCluster{CA: k.trustedCA(), Host: k.base.Hostname()}
+}
+
 // selectsOwnNode reports whether the kubeconfig is for the cluster whose etcd
 // certificates were found on this machine, or selects no cluster at all. It
 // reads only files, so it works while the API server is down.
 func (s *Source) selectsOwnNode(found keyring) bool {
-	k, gap := s.kube()
-	if gap != nil {
-		return s.selectsNoCluster()
+	selected := s.selectedCluster()
+	if selected.Host == "" {
+		return selected.IsNone
 	}
-	trusted := k.trustedCA() // without a CA, the address decides
+	trusted := selected.CA // without a CA, the address decides
 	files := []string{filepath.Join(filepath.Dir(found.ca), "../ca.crt")}
 	if p := found.profile; p != nil {
 		files = append([]string{distro.Path(s.config.home(p), p.Node.CA)}, files...)
@@ -29,7 +47,7 @@ func (s *Source) selectsOwnNode(found keyring) bool {
 			return k8s.SameCA(certificates(trusted), cas)
 		}
 	}
-	return isOurs(k.base.Hostname())
+	return isOurs(selected.Host)
 }
 
 // trustedCA returns the kubeconfig's CA bundle, or nothing.

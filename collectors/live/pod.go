@@ -158,7 +158,7 @@ func (s *Source) askPort(ctx context.Context, a attempt, who, addr string, p pod
 		return reply, nil
 	case gap.Reason != collectors.Unauthorized && gap.Reason != collectors.Forbidden:
 		return nil, gap
-	case usesMetricsToken && !t.showed.Load(): // a component prefers a client certificate to a token
+	case usesMetricsToken && !t.showed.Load() && (noToken == nil || s.config.MetricsAccount.Name != ""): // a component prefers a client certificate
 		return nil, refusedMetricsToken(gap, noToken, s.metricsAccount(k))
 	default:
 		return nil, s.refusedByPod(gap, p, req.URL.Path, t)
@@ -178,7 +178,7 @@ func (s *Source) refusedByPod(gap *collectors.Gap, p podPort, path string, rt *p
 		gap.Detail += " (asked without credentials: its certificate cannot be verified, so no token was sent)"
 		gap.Remedy = "use a kubeconfig with a client certificate, as /etc/kubernetes/admin.conf of kubeadm has"
 		if path == "/metrics" {
-			gap.Remedy += ", or name a ServiceAccount that may only read metrics: --metrics-service-account"
+			gap.Remedy += ", or have an administrator create the default account of --metrics-service-account: ktriage permissions --for KIND:NAME | kubectl apply -f -"
 		}
 	}
 	return gap

@@ -25,6 +25,7 @@ type Source struct {
 	tunnels    *tunnels
 	etcd       *members
 	execPods   execPods
+	relay      *relayState
 	kube       func() (*kube, *collectors.Gap) // reads the kubeconfig once
 
 	metricsToken metricsToken
@@ -42,6 +43,7 @@ func New(c Config) (*Source, error) {
 		transports: newTransports(),
 		tunnels:    newTunnels(c.MaxInFlight),
 		etcd:       newMembers(),
+		relay:      newRelayState(),
 	}
 	s.kube = sync.OnceValues(func() (*kube, *collectors.Gap) {
 		k, gap := s.openKube()
@@ -67,6 +69,7 @@ func (s *Source) Cost() collectors.Cost { return s.limit.cost() }
 
 // Close ends the connections that are kept for later requests.
 func (s *Source) Close() error {
+	s.closeRelayed()
 	s.tunnels.close()
 	s.etcd.close()
 	s.transports.close()
@@ -124,6 +127,9 @@ func (s *Source) ask(ctx context.Context, a attempt) (*collectors.Reply, *collec
 	u, err := url.Parse(a.way)
 	if err != nil {
 		return nil, collectors.Gapf(collectors.Bug, "%q is not a URL", a.way)
+	}
+	if s.config.Etcd.Relay != nil && isAboutEtcd(u) {
+		return s.askRelay(ctx, a, u)
 	}
 	switch a.Verb {
 	case collectors.Greet:

@@ -30,10 +30,11 @@ error.`,
 				return usererr.Hint(usererr.Usagef("expected one plan, got %d arguments", len(args)),
 					"make one with: "+a.Name+" plan RECIPE -o plan.json")
 			}
-			return withExitCode(a.fixer(cmd, &f).ApplyPlanFile(cmd.Context(), args[0], resume))
+			return withExitCode(a.onEtcd(cmd, &f.source, func() error { return a.fixer(cmd, &f).ApplyPlanFile(cmd.Context(), args[0], resume) }))
 		},
 	}
 	f.addReach(cmd.Flags())
+	f.source.addEtcdSSH(cmd.Flags())
 	f.addVerbose(cmd.Flags())
 	cmd.Flags().BoolVar(&resume, "resume", false, "continue a plan that was interrupted")
 	return cmd

@@ -40,6 +40,9 @@ func (a *app) connect(cmd *cobra.Command) {
 		Kube: inherit(fs, inheritedKube, implied), Etcd: inherit(fs, inheritedEtcd, implied),
 		Own: inherit(fs, inheritedOwn, nil), Plugin: a.Name == "kubectl ktriage",
 	}
+	if ssh := fs.Lookup("ssh"); ssh != nil && ssh.Annotations[reachesEtcd] != nil && ssh.Value.String() != "" {
+		c.Own = append(c.Own, command.Flag{Name: ssh.Name, Value: ssh.Value.String()})
+	}
 	if !slices.ContainsFunc(c.Kube, func(f command.Flag) bool { return f.Name == "context" }) {
 		c.Context = context
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/internal/fix"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
@@ -50,7 +51,7 @@ refused, 64 usage error.`,
 		Args: fileArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.Etcd.ViaExec {
-				return usererr.Usagef("latency cannot be measured through --etcd-via exec")
+				return usererr.Hint(usererr.Usagef("latency cannot be measured through --etcd-via exec"), "--ssh measures it on a control-plane node")
 			}
 			if err := out.check(); err != nil {
 				return err
@@ -66,6 +67,8 @@ refused, 64 usage error.`,
 					return usererr.Usage(err)
 				case len(f.From) > 0:
 					return usererr.Usagef("--load needs a live cluster, not a capture")
+				case f.etcdSSH.On:
+					return usererr.Hint(usererr.Usagef("--load would measure the ssh connection"), "run it as root on a control-plane node")
 				case record != "":
 					return usererr.Usagef("--load cannot be recorded")
 				}
@@ -75,7 +78,11 @@ refused, 64 usage error.`,
 			if cmd.Flags().Changed("load-for") {
 				return usererr.Usagef("--load-for requires --load")
 			}
-			doc, err := query.EtcdPerf(cmd.Context(), a.Env, f.options(), series, record)
+			var doc *etcdview.Perf
+			err := a.onEtcd(cmd, &f, func() (err error) {
+				doc, err = query.EtcdPerf(cmd.Context(), a.Env, f.options(), series, record)
+				return err
+			})
 			if err != nil {
 				return err
 			}
@@ -86,6 +93,7 @@ refused, 64 usage error.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
+	f.addEtcdSSH(cmd.Flags())
 	usualWindow(cmd.Flags(), &f, 10*time.Second, "sampling window for WAL fsync, backend commit and peer RTT")
 	qps := cmd.Flags().Lookup("max-qps")
 	f.QPS, qps.DefValue = 50, "50"

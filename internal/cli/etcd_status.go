@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ktriage/ktriage/checks"
+	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run/query"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 )
@@ -33,7 +34,7 @@ Exit codes: 0 all members responded, 2 critical (such as an alarm, a lost quorum
 or inconsistent members), 3 a query failed, 64 usage error.`,
 		Example: `  ktriage etcd status
   ktriage etcd status -o wide
-  ktriage etcd status --hash
+  ktriage etcd status --hash --ssh
   ktriage etcd status --etcd-endpoints https://10.0.0.1:2379 \
     --etcd-cacert ca.crt --etcd-cert client.crt --etcd-key client.key
   ktriage etcd status --from incident.tar.gz
@@ -43,7 +44,11 @@ or inconsistent members), 3 a query failed, 64 usage error.`,
 			if err := out.check(); err != nil {
 				return err
 			}
-			doc, err := query.EtcdStatus(cmd.Context(), a.Env, f.options(), hash)
+			var doc *etcdview.Status
+			err := a.onEtcd(cmd, &f, func() (err error) {
+				doc, err = query.EtcdStatus(cmd.Context(), a.Env, f.options(), hash)
+				return err
+			})
 			if err != nil {
 				return err
 			}
@@ -66,6 +71,7 @@ or inconsistent members), 3 a query failed, 64 usage error.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
+	f.addEtcdSSH(cmd.Flags())
 	usualWindow(cmd.Flags(), &f, time.Second, "time between the two metric scrapes")
 	out.add(cmd.Flags(), "text", "wide", "json", "yaml")
 	cmd.Flags().BoolVar(&hash, "hash", false, "also compare the members' data hashes at one revision")

@@ -36,7 +36,7 @@ counts, growth and writes, and from Kubernetes 1.34 their size estimates.
 
 Exit codes: 0, 2 a damaged database file, 3 incomplete data, 64 usage error.`,
 		Example: `  ktriage etcd top
-  ktriage etcd top --depth 2 --limit 50
+  ktriage etcd top --ssh --depth 2 --limit 50
   ktriage etcd top --prefix /registry/events/ --sample 0
   ktriage etcd top --sort writes --window 30s
   ktriage etcd top -o json | jq '.groups[] | [.resource, .keys, .bytes]'`,
@@ -54,7 +54,11 @@ Exit codes: 0, 2 a damaged database file, 3 incomplete data, 64 usage error.`,
 			case !slices.Contains(etcdview.Orders, order):
 				return usererr.Usagef("--sort %q: want one of %s", order, strings.Join(etcdview.Orders, ", "))
 			}
-			doc, err := query.EtcdTop(cmd.Context(), a.Env, f.options(), opts)
+			var doc *etcdview.Top
+			err := a.onEtcd(cmd, &f, func() (err error) {
+				doc, err = query.EtcdTop(cmd.Context(), a.Env, f.options(), opts)
+				return err
+			})
 			if err != nil {
 				return err
 			}
@@ -73,6 +77,7 @@ Exit codes: 0, 2 a damaged database file, 3 incomplete data, 64 usage error.`,
 		},
 	}
 	f.add(cmd.Flags(), true)
+	f.addEtcdSSH(cmd.Flags())
 	usualWindow(cmd.Flags(), &f, 10*time.Second, "minimum sampling window for write rates")
 	t := cmd.Flags().Lookup("timeout")
 	f.Timeout, t.DefValue, t.Usage = 5*time.Minute, "5m0s", "time limit for the scan; partial results are shown"

@@ -29,7 +29,7 @@ func (a *app) finish(cmd *cobra.Command, err error) int {
 	case failure != nil && code != ExitStopped: // the error of a stopped change says what state it left
 		shown := *failure
 		if worksOnEtcd(cmd) {
-			shown.Hint += "\nto reach etcd directly, pass --etcd-endpoints and its certificates"
+			shown.Hint += "\nto reach etcd directly, pass --ssh=HOST, or --etcd-endpoints and its certificates"
 		}
 		if code == ExitOK {
 			a.WarnOfFailure(shown)

@@ -35,6 +35,7 @@ func (a *app) fixer(cmd *cobra.Command, f *editFlags) *fix.Fixer {
 	options := f.Options
 	options.Source = f.source.options()
 	options.ClusterNamed = namesCluster(cmd.Flags())
+	options.IsOnTerminal = a.isInteractive()
 	if !cmd.Flags().Changed("timeout") {
 		options.Timeout = 0
 	}
@@ -193,7 +194,7 @@ func (f *editFlags) check(fs *pflag.FlagSet) error {
 		return usererr.Usagef("--timeout must be positive")
 	case i >= 0:
 		return usererr.Usagef("--ssh: %q is not HOST, USER@HOST or ssh://HOST:PORT", f.hosts[i])
-	case fs.Changed("ssh") && len(f.hosts) == 0:
+	case fs.Changed("ssh") && len(f.hosts) == 0 && fs.Lookup("ssh").Annotations[reachesEtcd] == nil:
 		return usererr.Usagef("--ssh names no host")
 	case f.source.HostRoot != "" && len(f.hosts) > 0:
 		return usererr.Usagef("--host-root and --ssh cannot be used together")

@@ -113,7 +113,7 @@ type app struct {
 
 func newApp(in Invocation) *app {
 	return &app{in: in, unregisterPatterns: func() {}, Env: &run.Env{Version: version(), Reword: in.Reword, OnReport: in.OnReport, Console: console.Console{
-		Stdin: in.Stdin, Stdout: in.Stdout, Stderr: in.Stderr, StdoutTTY: in.StdoutTTY, StderrTTY: in.StderrTTY,
+		Stdin: in.Stdin, Stdout: in.Stdout, Stderr: in.Stderr, StdinTTY: in.StdinTTY, StdoutTTY: in.StdoutTTY, StderrTTY: in.StderrTTY,
 		Getenv: in.Getenv, Now: in.Now, Name: programName(in.Args[0]),
 	}}}
 }

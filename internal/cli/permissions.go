@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/model/principal"
 	"github.com/ktriage/ktriage/internal/run"
@@ -41,8 +42,9 @@ Port-forwarding is allowed only in kube-system. --webhook-namespaces adds others
 With --for, the roles and bindings are named after the subject, so applying
 them does not affect anyone else's access.
 
---metrics-service-account NAMESPACE/NAME adds that ServiceAccount, its
-permission to read /metrics, and the permission to request its tokens.
+--for also adds the ServiceAccount kube-public/ktriage-metrics, which may only
+read /metrics, and the permission to request its tokens. A user who logs in with
+a token needs it. --metrics-service-account NAMESPACE/NAME names another.
 
 --check verifies the current user's permissions with SelfSubjectAccessReviews.
 
@@ -72,6 +74,9 @@ Exit codes: 0, or 3 if a permission is missing or could not be verified.`,
 				needs = append(needs, permissions.EKS()...)
 			}
 			var metricsAccount string
+			if who != nil && !cmd.Flags().Changed("metrics-service-account") {
+				f.MetricsAccount = cmp.Or(f.MetricsAccount, live.DefaultMetricsAccount)
+			}
 			if account := f.MetricsAccount; account.Name != "" {
 				if account.Namespace == "" {
 					return usererr.Usagef("--metrics-service-account %q: here it needs a namespace, as in ktriage/%s", account.Name, account.Name)

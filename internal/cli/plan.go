@@ -52,7 +52,7 @@ func (a *app) planRecipe(cmd *cobra.Command, f *editFlags) *cobra.Command {
 		if slices.Contains(render.Formats(), *out) {
 			a.Note("-o %s names a file here, not a format; -o - prints the plan as JSON", *out)
 		}
-		return a.offeringExec(cmd, f, func(x *fix.Fixer) error { return writePlan(cmd.Context(), x, action.(*edit.Recipe), *out) })
+		return a.onEtcd(cmd, &f.source, func() error { return writePlan(cmd.Context(), a.fixer(cmd, f), action.(*edit.Recipe), *out) })
 	})
 }
 

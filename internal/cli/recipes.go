@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -13,10 +12,8 @@ import (
 	"github.com/ktriage/ktriage/internal/analysis/advice"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/fix"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
-	"github.com/ktriage/ktriage/remediate/session"
 )
 
 // recipeExamples has some flags for the example in each recipe's help.
@@ -24,7 +21,7 @@ var recipeExamples = map[edit.RecipeID]string{
 	edit.Defragment:       "--rule 'fragmentation > 0.3' --max-stall 10s",
 	edit.Compact:          "--keep 30m",
 	edit.EndNoSpace:       "--file /backup/before.db",
-	edit.Disarm:           "--etcd-via exec",
+	edit.Disarm:           "--ssh",
 	edit.SaveSnapshot:     "--file /backup/etcd.db",
 	edit.MoveLeader:       "--to cp-2",
 	edit.ReplaceMember:    "--ssh=cp-2 --file /backup/before.db",
@@ -69,6 +66,9 @@ func recipeFlags(cmd *cobra.Command) *editFlags {
 	f.addReach(cmd.Flags())
 	f.addVerbose(cmd.Flags())
 	f.addPreview(cmd.Flags())
+	if r, _ := remediate.Find(edit.RecipeID(actionOf(cmd))); !r.Kube && r != &remediate.MemberReplace { // that one runs on the node
+		f.source.addEtcdSSH(cmd.Flags())
+	}
 	return f
 }
 
@@ -115,7 +115,7 @@ func (a *app) fixRecipe(cmd *cobra.Command, f *editFlags) *cobra.Command {
 				action.(*edit.Recipe).Access.Endpoints = f.source.Etcd.Endpoints
 			}
 		}
-		return a.offeringExec(cmd, f, func(x *fix.Fixer) error { return x.Apply(cmd.Context(), action, f.hosts) })
+		return a.onEtcd(cmd, &f.source, func() error { return a.fixer(cmd, f).Apply(cmd.Context(), action, f.hosts) })
 	})
 }
 
@@ -124,50 +124,6 @@ func staysHere(flag *pflag.Flag) bool {
 	isOfAction := flag.Annotations[notASetting] != nil
 	others := []string{"ssh", "kubeconfig", "context", command.ClusterIDFlag, "yes", "dry-run", "verbose", "etcd-endpoints"}
 	return !isOfAction && !slices.Contains(others, flag.Name)
-}
-
-// offeringExec runs a recipe. If etcd can only be reached through its pods, it offers that route on a terminal, and otherwise
-// names the command that takes it.
-func (a *app) offeringExec(cmd *cobra.Command, f *editFlags, run func(*fix.Fixer) error) error {
-	err := run(a.fixer(cmd, f))
-	needsExec, found := errors.AsType[*session.NeedsExec](err)
-	if !found {
-		return err
-	}
-	if a.isInteractive() && !f.Yes {
-		a.Note("%v", needsExec)
-		if a.Ask(cmd.Context(), "Run etcdctl in etcd's pods instead (--etcd-via exec)?") {
-			if err := cmd.Flags().Set("etcd-via", "exec"); err != nil {
-				return err
-			}
-			a.connect(cmd)
-			return run(a.fixer(cmd, f))
-		}
-	}
-	return fix.HintAtExec(needsExec, a.Connection.Command(sameCommand(cmd).With(command.Route{Exec: true}.Flags()...).String()))
-}
-
-// sameCommand returns the arguments of a recipe's command, without the flags of the connection and without credentials.
-func sameCommand(cmd *cobra.Command) command.Args {
-	args := command.Args{cmd.Parent().Name(), cmd.Name()}
-	omitted := slices.Concat(inheritedKube, inheritedEtcd, inheritedOwn, []string{"etcd-password"})
-	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		if !slices.Contains(omitted, flag.Name) {
-			args = args.With(asArgument(flag))
-		}
-	})
-	return args
-}
-
-func asArgument(flag *pflag.Flag) string {
-	value := flag.Value.String()
-	if list, isList := flag.Value.(pflag.SliceValue); isList {
-		value = strings.Join(list.GetSlice(), ",")
-	}
-	if flag.NoOptDefVal == value {
-		return "--" + flag.Name
-	}
-	return "--" + flag.Name + "=" + value
 }
 
 // suggestingChecks returns a row for each check that has the recipe as a remedy.

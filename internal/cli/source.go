@@ -21,7 +21,8 @@ import (
 // sourceFlags fill in run.Options.
 type sourceFlags struct {
 	run.Options
-	flags *pflag.FlagSet // nil if the command has only the connection flags
+	etcdSSH run.SSHOptions // see addEtcdSSH
+	flags   *pflag.FlagSet // nil if the command has only the connection flags
 }
 
 // options returns the parsed flags.
@@ -93,7 +94,7 @@ func (f *sourceFlags) addReach(fs *pflag.FlagSet) {
 	fs.Var(etcdVia{&f.Etcd.ViaExec}, "etcd-via", "`route` to etcd: direct, or exec to run etcdctl in its pods without a client certificate")
 	fs.Var(distributionValue{&f.Distribution}, "distribution", "`name` of the Kubernetes distribution, if it is not recognised: "+strings.Join(distro.Names(), ", "))
 	fs.StringVar(&f.NodeName, "node-name", "", "name of the `node` that ktriage runs on, whose components it then contacts directly (env NODE_NAME)")
-	fs.Var(accountValue{&f.MetricsAccount}, "metrics-service-account", "read the scheduler's and controller manager's metrics with a short-lived token of the ServiceAccount `[NAMESPACE/]NAME`")
+	fs.Var(accountValue{&f.MetricsAccount}, "metrics-service-account", "read the scheduler's and controller manager's metrics with a short-lived token of the ServiceAccount `[NAMESPACE/]NAME` (default kube-public/ktriage-metrics, if you have no client certificate)")
 	fs.BoolVar(&f.ForwardToken, "forward-token", false, "send the kubeconfig's own token to those components, although their certificates cannot be verified; --metrics-service-account overrides it")
 	fs.Float64Var(&f.QPS, "max-qps", live.DefaultQPS, "maximum requests per second")
 	fs.IntVar(&f.MaxInFlight, "max-in-flight", 8, "maximum concurrent requests")

@@ -33,7 +33,7 @@ var ownFlags = map[RecipeID][]string{
 	Compact:          {"keep", "aggressive"},
 	EndNoSpace:       {"file", "no-snapshot", "delete-events", "namespaces", "members", "min-interval"},
 	Disarm:           {},
-	SaveSnapshot:     {"file", "members"},
+	SaveSnapshot:     {"file", "members", "retain"},
 	MoveLeader:       {"to"},
 	ReplaceMember:    {"members", "file", "no-snapshot", "assume-down", "discard-local-writes"},
 	RemoveMember:     {"members", "file", "no-snapshot", "assume-down"},
@@ -76,9 +76,9 @@ type Access struct {
 
 // NewRecipe returns a run with the default options.
 func NewRecipe(id RecipeID) *Recipe {
-	r := &Recipe{ID: id, Options: RecipeOptions{Settle: DefaultSettle, SettleLimit: DefaultSettleLimit}}
-	if id == EndNoSpace { // the pause lets clients recover, but here it would only prolong the outage
-		r.Options.Settle = 0
+	r := &Recipe{ID: id, Options: RecipeOptions{SettleLimit: DefaultSettleLimit}}
+	if id == ReplaceMember {
+		r.Options.Settle = KubeletDelay
 	}
 	return r
 }
@@ -125,14 +125,15 @@ func (o *RecipeOptions) AddFlags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&o.Reasons, "reasons", o.Reasons, "only Events for these `reasons`")
 	fs.IntVar(&o.Rate, "rate", o.Rate, fmt.Sprintf("maximum `deletions` per second (default %d)", DefaultRate))
 	fs.StringVar(&o.To, "to", o.To, "the `member` to transfer leadership to")
-	fs.StringVar(&o.File, "file", o.File, "the `file` to save a snapshot to; by default in the state directory")
+	fs.StringVar(&o.File, "file", o.File, "the `file` or directory to save a snapshot to; by default in the state directory")
+	fs.IntVar(&o.Retain, "retain", o.Retain, "with a directory, keep only the newest `N` snapshots of this cluster in it")
 	fs.BoolVar(&o.Compact, "compact", o.Compact, "first compact the history that is known to be older than --keep")
 	fs.Var(&o.Keep, "keep", "how much history a compaction leaves (default "+DefaultKeep.String()+")")
 	fs.BoolVar(&o.Aggressive, "aggressive", o.Aggressive, "compact all history: every watch and paged list restarts")
 	fs.StringVar(&o.Window, "window", o.Window, "when a step may begin, in UTC: `01:00-05:00`, or sat,sun 22:00-04:00")
 	fs.Var(&o.MinInterval, "min-interval", "skip members that were defragmented more recently")
 	fs.Var(&o.MaxStall, "max-stall", "refuse a step whose estimated pause is longer")
-	fs.Var(&o.Settle, "settle", "minimum pause between members")
+	fs.Var(&o.Settle, "settle", "minimum pause between members; ktriage always waits until their clients have recovered")
 	fs.Var(&o.SettleLimit, "settle-timeout", "maximum wait for all members to be healthy after a step")
 	fs.Var(&o.RequireSnapshot, "require-snapshot", "refuse unless the state directory holds a snapshot of this cluster at most this old")
 	fs.Int64Var(&o.Quota, "quota-backend-bytes", o.Quota, "etcd's quota in `bytes`, for members that do not report it")

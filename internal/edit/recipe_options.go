@@ -34,6 +34,8 @@ type RecipeOptions struct {
 	RequireSnapshot Duration  `json:"requireSnapshot,omitempty"` // the greatest age of the last snapshot
 	SnapshotAt      time.Time `json:"snapshotAt,omitzero"`       // when the last that is known was made
 	NoSnapshot      bool      `json:"noSnapshot,omitempty"`
+	// Retain is how many snapshots of the cluster stay in the directory of File. Zero deletes none.
+	Retain int `json:"retain,omitempty"`
 
 	Quota      int64   `json:"quota,omitempty"`      // bytes, for members that do not report theirs
 	DefragRate float64 `json:"defragRate,omitempty"` // seconds per byte in use, measured by an earlier run
@@ -54,9 +56,9 @@ const (
 	DefaultRule = "fragmentation >= 0.45 && size >= 100*MiB || usage >= 0.8 && free >= 16*MiB"
 	// DefaultKeep is twice what API servers themselves keep at least.
 	DefaultKeep = Duration(10 * time.Minute)
-	// DefaultSettle is how long OpenShift waits after a defragmentation:
-	// cluster-etcd-operator, minDefragWaitDuration.
-	DefaultSettle = Duration(36 * time.Second)
+	// KubeletDelay is the pause after a member is stopped for its replacement. A crash-looping etcd holds no lock between
+	// restarts, and one that the kubelet was just starting would bootstrap a new cluster in the emptied directory.
+	KubeletDelay = Duration(10 * time.Second)
 	// DefaultSettleLimit is far above what a member needs to catch up.
 	DefaultSettleLimit = Duration(5 * time.Minute)
 	// DefaultOlderThan is how long API servers keep Events by themselves: --event-ttl.

@@ -30,6 +30,7 @@ type Options struct {
 	// Baseline is the file from which a revert takes its good values, in place of the last healthy run.
 	Baseline             string
 	DryRun, Yes, Verbose bool
+	IsOnTerminal         bool
 	// Brief is set for a step of a plan, unless that is verbose.
 	Brief bool
 
@@ -63,6 +64,8 @@ type Fixer struct {
 	isInUnattendedPlan bool
 	// namesEdit is set for an undo that lists the edits or has the ID of one, which only the right node has.
 	namesEdit bool
+	// appliesRecipe is set unless a recipe is only planned, or its saved plan is applied.
+	appliesRecipe bool
 
 	hosts   []string  // of --ssh
 	api     *gate.API // see cluster.go
@@ -76,6 +79,7 @@ type Fixer struct {
 // [ResultOf] says what state an error has left.
 func (x *Fixer) Apply(ctx context.Context, action edit.Action, hosts []string) error {
 	x.hosts = hosts
+	x.IsDangerous = isDangerous(action)
 	switch a := action.(type) {
 	case *edit.File:
 		return x.editOnNodes(ctx, a)
@@ -97,6 +101,13 @@ func (x *Fixer) Apply(ctx context.Context, action edit.Action, hosts []string) e
 		return x.restoreSnapshot(ctx, a)
 	}
 	return x.changeObjects(ctx, action)
+}
+
+// isDangerous reports whether an action gives up an etcd member or its data.
+func isDangerous(action edit.Action) bool {
+	_, isRestore := action.(*edit.SnapshotRestore)
+	recipe := command.RecipeOf(action)
+	return isRestore || recipe == edit.RemoveMember || recipe == edit.ReplaceMember
 }
 
 func (x *Fixer) isStep() bool { return x.step.Operator != nil }

@@ -33,7 +33,7 @@ func NewSession(ctx context.Context, env *run.Env, opts run.Options, stateDir st
 		return o.Live, nil
 	}
 	return &session.Session{
-		Open: open, Kube: &opts.Kube, ViaExec: opts.Etcd.ViaExec,
+		Open: open, Kube: &opts.Kube, ViaExec: opts.Etcd.ViaExec, ViaSSH: opts.Etcd.Relay != nil,
 		StateDir: dir, HostRoot: opts.HostRoot, Version: env.Version, Now: env.Now, Note: env.Note,
 	}, nil
 }

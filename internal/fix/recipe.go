@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/report/view/fixview"
 	"github.com/ktriage/ktriage/internal/report/view/planview"
-	"github.com/ktriage/ktriage/internal/ui/term"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/remoteedit"
@@ -42,16 +42,22 @@ func (x *Fixer) runRecipeHere(ctx context.Context, request *edit.Recipe) error {
 	if len(x.Source.From) > 0 {
 		return x.PreviewRecipe(ctx, request)
 	}
+	x.appliesRecipe = true
 	if err := x.selectForRecipe(ctx, request.ID); err != nil {
 		return err
 	}
-	s, p, err := x.PlanRecipe(ctx, request)
+	s, p, costs, err := x.planWithConsent(ctx, request)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
 	if err := x.ShowPlan(p); err != nil {
 		return err
+	}
+	if len(costs) > 0 {
+		screen := x.ScreenOf(x.Env)
+		screen.Row("Caution", costs...)
+		fmt.Fprint(x.Stdout, screen)
 	}
 	switch {
 	case len(p.Steps) == 0 && x.isStep():
@@ -71,6 +77,20 @@ func (x *Fixer) runRecipeHere(ctx context.Context, request *edit.Recipe) error {
 		}
 	}
 	return x.carryOut(ctx, s, p, false)
+}
+
+// planWithConsent assumes the consent that a guard needs, if the question of the plan can ask for it. It returns what that costs.
+func (x *Fixer) planWithConsent(ctx context.Context, request *edit.Recipe) (_ *session.Session, _ *remediate.Plan, costs []string, _ error) {
+	mayAsk, granted := x.IsOnTerminal && !x.Yes && !x.isStep(), *request
+	for {
+		s, p, err := x.PlanRecipe(ctx, &granted)
+		consent, isNeeded := errors.AsType[*remediate.NeedsConsent](err)
+		if !isNeeded || !mayAsk {
+			return s, p, costs, err
+		}
+		consent.Grant(&granted.Options)
+		costs = append(costs, consent.Cost)
+	}
 }
 
 // selectForRecipe goes by this node if the recipe changes its files, or if the kubeconfig does not identify a cluster.
@@ -102,7 +122,23 @@ func (x *Fixer) openSession(ctx context.Context) (*session.Session, error) {
 	s.Brief = x.Brief
 	s.Note = x.Note
 	s.Progress = x.Passing
+	if x.isDialogue() {
+		s.Brief, s.Progress, s.OnStep = true, x.ProgressNote, x.showStep
+	}
 	return s, nil
+}
+
+// isDialogue reports whether a person runs a recipe by its name. It then looks like the plan of a problem. Logs, dry runs and
+// reviews of a plan get every detail.
+func (x *Fixer) isDialogue() bool {
+	return x.IsOnTerminal && x.appliesRecipe && !x.Verbose && !x.DryRun && !x.isStep()
+}
+
+func (x *Fixer) showStep(p *remediate.Plan, number int) {
+	x.EraseProgress()
+	screen := x.ScreenOf(x.Env)
+	screen.Hang(fixview.Counter(number, len(p.Steps)), layout.Plain, layout.Capitalize(p.Steps[number-1].Describe()))
+	fmt.Fprint(x.Stdout, screen)
 }
 
 func findRecipe(request *edit.Recipe) (*remediate.Recipe, error) {
@@ -117,7 +153,7 @@ func findRecipe(request *edit.Recipe) (*remediate.Recipe, error) {
 }
 
 // PlanRecipe makes a recipe's plan, and returns the session for the caller to close.
-// The error is a [session.NeedsExec] if the recipe would work through etcd's pods.
+// The error is a [session.NoRoute] if the recipe may work by another route.
 func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.Session, *remediate.Plan, error) {
 	r, err := findRecipe(request)
 	if err != nil {
@@ -125,7 +161,8 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.
 	}
 	namesFile, onlySaves := request.Options.File != "", request.ID == edit.SaveSnapshot
 	if namesFile && !onlySaves && x.Source.Etcd.ViaExec {
-		return nil, nil, usererr.Usagef("--file cannot be used with --etcd-via exec: etcd's image may be unable to copy the snapshot out")
+		err := usererr.Usagef("--file cannot be used with --etcd-via exec: etcd's image may be unable to copy the snapshot out")
+		return nil, nil, usererr.Hint(err, "--ssh brings the snapshot to this machine")
 	}
 	s, err := x.openSession(ctx)
 	if err != nil {
@@ -137,15 +174,20 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.
 		return s, p, nil
 	}
 	s.Close()
-	if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok && (namesFile || onlySaves) { // exec may not give the file
-		err = needsExec.Cause
-	}
 	return nil, nil, WithHint(err)
 }
 
-// HintAtExec returns the error of a recipe that needs another route, with the command that takes it.
-func HintAtExec(needsExec *session.NeedsExec, line string) error {
-	return usererr.Hint(errors.New(needsExec.Error()), "this runs etcdctl in etcd's pods instead, and needs no certificate:\n  "+line)
+// HintAtRoutes returns the error of a recipe that needs another route, with the command that takes each one.
+func HintAtRoutes(noRoute *session.NoRoute, commandFor func(command.Route) string) error {
+	var hints []string
+	for _, route := range noRoute.Routes {
+		effect := "this logs in to a control-plane node with ssh and sudo, and uses its certificate:"
+		if route.Exec {
+			effect = "this runs etcdctl in etcd's pods instead, and needs no certificate:"
+		}
+		hints = append(hints, effect+"\n  "+commandFor(route))
+	}
+	return usererr.Hint(errors.New(noRoute.Error()), strings.Join(hints, "\n"))
 }
 
 // PreviewRecipe shows the plan that a recipe would have had when a capture was taken.
@@ -179,9 +221,12 @@ func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
 // ShowPlan shows a recipe's plan. It is bound to what each step does, and to which member or object.
 func (x *Fixer) ShowPlan(p *remediate.Plan) error {
 	var preview txn.Shown
-	if x.Brief {
+	switch {
+	case x.Brief:
 		preview.Diff, preview.Text = planview.Brief(x.Connection, p)
-	} else {
+	case x.isDialogue() && len(p.Steps) > 0:
+		preview.Text = planview.Compact(x.ScreenOf(x.Env), x.Connection, p)
+	default:
 		preview.Text = planview.Text(x.ScreenOf(x.Env), x.Connection, p, x.Verbose)
 	}
 	repeats := map[string]int{} // for example, each batch of Events is a step
@@ -239,10 +284,8 @@ func (x *Fixer) carryOut(ctx context.Context, s *session.Session, p *remediate.P
 		return x.carryOut(ctx, s, next, false)
 	}
 	if !x.Brief {
-		fmt.Fprintf(x.Stdout, "done: %s, %s\n", p.Recipe, checks.Count(len(p.Steps), "step"))
-		for _, change := range s.Changed {
-			fmt.Fprintln(x.Stdout, "  "+term.Clean(change))
-		}
+		x.EraseProgress()
+		fmt.Fprint(x.Stdout, planview.Done(x.ScreenOf(x.Env), s.Result, s.Changed))
 	}
 	return nil
 }

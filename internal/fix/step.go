@@ -60,9 +60,11 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		if !call.DryRun && result != sequence.Unneeded {
 			changed = x.Now()
 		}
-		if needsExec, ok := errors.AsType[*session.NeedsExec](err); ok {
-			call.Route.Exec = true
-			err = HintAtExec(needsExec, x.Connection.Command(call.Args().String()))
+		if noRoute, ok := errors.AsType[*session.NoRoute](err); ok {
+			err = HintAtRoutes(noRoute, func(route command.Route) string {
+				call.Route = route
+				return x.Connection.Command(call.Args().String())
+			})
 		}
 		return result, err
 	}

@@ -263,6 +263,9 @@ type patient struct {
 	given []string // --etcd-endpoints; every member if nil
 	now   func() time.Time
 	each  func(all string) // told what is on standard error
+
+	isOnTerminal bool
+	webhook      string // KTRIAGE_WEBHOOK_URL
 }
 
 func (c *etcdCluster) patient() *patient {
@@ -296,10 +299,10 @@ func (p *patient) run(args ...string) (code int, stdout, stderr string) {
 	p.t.Helper()
 	var out bytes.Buffer
 	errs := &watched{each: p.each}
-	env := map[string]string{"HOME": p.home}
+	env := map[string]string{"HOME": p.home, "KTRIAGE_WEBHOOK_URL": p.webhook}
 	code = cli.Main(cli.Invocation{
 		Args: p.args(args...), Stdin: strings.NewReader(p.stdin), Stdout: &out, Stderr: errs,
-		Getenv: func(k string) string { return env[k] }, Now: p.now,
+		Getenv: func(k string) string { return env[k] }, Now: p.now, StdinTTY: p.isOnTerminal, StdoutTTY: p.isOnTerminal,
 	})
 	return code, out.String(), errs.String()
 }

@@ -97,3 +97,30 @@ func TestDoctorSaysWhetherASnapshotIsIntact(t *testing.T) {
 		t.Errorf("got exit code %d and\n%s", code, out)
 	}
 }
+
+func TestOnATerminalTheOnlyMemberNeedsOneAnswerAndNoFlag(t *testing.T) {
+	p := newEtcdCluster(t, 1, 0).patient()
+	p.fragment(8)
+	before := p.status(p.leader()).DbSize
+	defrag := []string{"etcd", "defrag", "--rule", "true"}
+	if _, stderr := p.mustRun(cli.ExitRefused, defrag...); !strings.Contains(stderr, "--allow-single-member") {
+		t.Errorf("without a terminal, got %s", stderr)
+	}
+	p.isOnTerminal, p.stdin = true, "n\n"
+	p.mustRun(cli.ExitRefused, defrag...)
+	p.mustRun(cli.ExitRefused, append(defrag, "--yes", "--max-stall", "10s")...)
+	if now := p.status(p.leader()).DbSize; now < before {
+		t.Fatalf("the member was defragmented without consent, from %d to %d bytes", before, now)
+	}
+
+	p.stdin = "sure\ny\n"
+	stdout, stderr := p.mustRun(0, defrag...)
+	for _, want := range []string{"all API requests wait", "1/1 Defragment cp-1", "Defragmented 1 member, from"} {
+		if !strings.Contains(unwrapped(stdout), want) {
+			t.Errorf("%q is missing in\n%s", want, stdout)
+		}
+	}
+	if strings.Count(stderr, "Continue? [y/N]") != 2 || p.status(p.leader()).DbSize >= before {
+		t.Errorf("want the question twice, and a smaller database after\n%s", stderr)
+	}
+}

@@ -189,7 +189,7 @@ func (r *Report) rights(ls []Lack) []Lack {
 					"etcd's data; on the first control-plane node, use /etc/kubernetes/super-admin.conf",
 			}
 		}
-		return Lack{Reason: collectors.Forbidden, Detail: who + " may not " + checks.List(wants, 6), Remedy: "ask an administrator for read permissions: " + permissions + " --for " + subject + " | " + r.WithFlags("kubectl apply -f -")}
+		return Lack{Reason: collectors.Forbidden, Detail: who + " may not " + checks.List(wants, 6), Remedy: "ask an administrator for read permissions: " + permissions + " --for " + subject + " | kubectl apply -f -"}
 	})
 }
 

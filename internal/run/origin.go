@@ -76,7 +76,7 @@ func (env *Env) Connect(opts Options) (*Origin, error) {
 	if err := env.resolveEtcd(&opts.Etcd); err != nil {
 		return nil, err
 	}
-	etcdNamed := len(opts.Etcd.Endpoints) > 0 || env.Getenv("ETCDCTL_ENDPOINTS") != ""
+	etcdNamed := len(opts.Etcd.Endpoints) > 0 || opts.Etcd.Relay != nil || env.Getenv("ETCDCTL_ENDPOINTS") != ""
 	if err := opts.Kube.check(etcdNamed); err != nil {
 		return nil, err
 	}

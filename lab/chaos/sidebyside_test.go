@@ -392,7 +392,7 @@ func compare(t *testing.T, c *cluster, tool string, dies bool, watched time.Dura
 				t.Fatalf("%v:\n%s", err, out)
 			}
 		}
-		args = fix("etcd-defrag", "--max-stall", "1m", "--rule", "fragmentation > 0.2", "--settle", settle, "--settle-timeout", "30s")
+		args = fix("etcd-defrag", "--max-stall", "1m", "--settle-timeout", "30s")
 	}
 	p.cmd = exec.Command(program, args...)
 	p.cmd.Stdout, p.cmd.Stderr = p, p

@@ -56,7 +56,7 @@ func TestOlderVersions(t *testing.T) {
 				before[m.name] = st.DbSize
 			}
 			if tt.mixed {
-				run(exitOK, "done: etcd-snapshot", "fix", "etcd-snapshot", "--yes", "--file", filepath.Join(dir, "a.db"))
+				run(exitOK, "verified its hash", "fix", "etcd-snapshot", "--yes", "--file", filepath.Join(dir, "a.db"))
 				for _, r := range []string{"etcd-defrag", "etcd-compact", "etcd-move-leader"} {
 					run(exitRefused, "an upgrade is in progress", "fix", r, "--yes", "--max-stall", "1m")
 				}
@@ -68,8 +68,8 @@ func TestOlderVersions(t *testing.T) {
 				return
 			}
 			leader := c.leader()
-			run(exitOK, "done: etcd-snapshot", "fix", "etcd-snapshot", "--yes", "--file", filepath.Join(dir, "a.db"))
-			run(exitOK, "done: etcd-defrag", "fix", "etcd-defrag", "--yes", "--max-stall", "1m")
+			run(exitOK, "verified its hash", "fix", "etcd-snapshot", "--yes", "--file", filepath.Join(dir, "a.db"))
+			run(exitOK, "Defragmented", "fix", "etcd-defrag", "--yes", "--max-stall", "1m")
 			for _, m := range c.members {
 				if st, err := c.status(m); err != nil || st.DbSize > before[m.name]/2 {
 					t.Errorf("%s was not defragmented: %v, %v", m.name, st, err)
@@ -78,7 +78,7 @@ func TestOlderVersions(t *testing.T) {
 			if c.leader() == leader {
 				t.Errorf("%s leads still: it was defragmented as the leader", leader.name)
 			}
-			run(exitOK, "done: etcd-move-leader", "fix", "etcd-move-leader", "--to", leader.name, "--yes", "--max-stall", "1m")
+			run(exitOK, "etcd-move-leader has finished", "fix", "etcd-move-leader", "--to", leader.name, "--yes", "--max-stall", "1m")
 			if now := c.leader(); now != leader {
 				t.Errorf("%s leads, want %s", now.name, leader.name)
 			}
@@ -91,7 +91,7 @@ func TestOlderVersions(t *testing.T) {
 			if _, err := c.client.Put(ctx, "x", "2"); err != nil {
 				t.Fatal(err)
 			}
-			run(exitOK, "done: etcd-compact", "fix", "etcd-compact", "--aggressive", "--yes")
+			run(exitOK, "etcd-compact has finished", "fix", "etcd-compact", "--aggressive", "--yes")
 			if _, err := c.client.Get(ctx, "x", clientv3.WithRev(put.Header.Revision)); err == nil {
 				t.Error("history is still there after the compaction")
 			}

@@ -35,6 +35,7 @@ var everything = []string{"report.openReports=true", "etcd.enabled=true", "defra
 	"env[0].name=KTRIAGE_WEBHOOK_URL", "env[0].valueFrom.secretKeyRef.name=hook", "env[0].valueFrom.secretKeyRef.key=url", "image.pullPolicy=Always", "image.pullSecrets[0].name=pull",
 	"image.digest=sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", "priorityClassName=system-cluster-critical",
 	"webhookNamespaces={default,kube-system}", "defrag.allowSingleMember=true", "probe.enabled=true", "probe.namespace=default",
+	"snapshots.enabled=true", "snapshots.claimName=backups",
 	"podAnnotations.owner=sre", "podLabels.team=platform", extraVolume,
 	"tolerations[0].operator=Exists", "nodeSelector.disk=ssd", "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key=x",
 	"affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator=Exists"}
@@ -151,7 +152,8 @@ func TestChart(t *testing.T) {
 			}
 		}
 	}
-	for _, wrong := range []string{"kubeSystemRoles=false,defrag.enabled=true", "variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki",
+	for _, wrong := range []string{"snapshots.enabled=true", "snapshots.enabled=true,snapshots.claimName=a,snapshots.hostPath=/b", "snapshots.retain=0",
+		"kubeSystemRoles=false,defrag.enabled=true", "variant=nope", "vairant=base", "fairness.enabled=maybe", "serve.interval=often", "image.digest=abc", "etcd.path=pki",
 		"podAnnotations.scrape=true", `podLabels.app\.kubernetes\.io/name=x`, `podLabels.app\.kubernetes\.io/component=serve`, "extraVolumeMounts[0].name=ca",
 		"probe.enabled=true", "probe.enabled=true,probe.namespace=kube-system", "variant=serve,probe.enabled=true,probe.namespace=a"} {
 		if out, err := run([]string{wrong}, "template", chart); err == nil {

@@ -41,7 +41,7 @@ func TestCures(t *testing.T) {
 	})
 	t.Run("etcd-defrag", func(t *testing.T) {
 		out := run(0, "fix", "etcd-defrag", "--rule", "true", "--settle", "1s", "--yes", "--max-stall", "10s")
-		for _, want := range []string{"etcd key /ktriage/lock", "Lease kube-system/ktriage", "done: etcd-defrag"} {
+		for _, want := range []string{"etcd key /ktriage/lock", "Lease kube-system/ktriage", "Defragmented"} {
 			if !strings.Contains(out, want) {
 				t.Errorf("it does not say %q:\n%s", want, out)
 			}

@@ -164,7 +164,7 @@ func TestFixObject(t *testing.T) {
 			0: {"patch", "deploy/app", "--subresource=status", "--type=merge", "-p", `{"status":{"collisionCount":1}}`},
 			4: {"label", "deploy/app", "team=a"},
 		} {
-			cmd, in, out := until(t, "fix object -n edits deploy/app --set spec.revisionHistoryLimit="+map[int]string{0: "5", 4: "6"}[code], "type yes")
+			cmd, in, out := until(t, "fix object -n edits deploy/app --set spec.revisionHistoryLimit="+map[int]string{0: "5", 4: "6"}[code], "Continue?")
 			kubectl(t, lab, append([]string{"-n", "edits"}, change...)...)
 			io.WriteString(in, "yes\n")
 			rest, _ := io.ReadAll(out)

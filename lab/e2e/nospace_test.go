@@ -51,7 +51,7 @@ func TestNoSpaceFromLiveEvents(t *testing.T) {
 		}
 	}
 	fix("etcd-nospace", 5, "events-prune")
-	fix("events-prune", 0, "done: events-prune")
-	fix("etcd-nospace", 0, "done: etcd-nospace")
+	fix("events-prune", 0, "events-prune has finished")
+	fix("etcd-nospace", 0, "etcd-nospace has finished")
 	kubectl(t, lab, "create", "configmap", "writable")
 }

@@ -112,7 +112,7 @@ func (l *shapeLab) testNoSpace(t *testing.T) {
 		l.fix(t, 4, l.refusal)
 		wantUnchanged(t, etcd)
 	}
-	l.fix(t, 0, "done: etcd-nospace", l.fullAccess...)
+	l.fix(t, 0, "etcd-nospace has finished", l.fullAccess...)
 	_, err := etcd.Put(t.Context(), "/after", "")
 	must(t, err)
 }
@@ -128,7 +128,7 @@ func (l *shapeLab) testEventsNoSpace(t *testing.T) {
 	l.fix(t, 4, "--etcd-store events")
 	l.fix(t, 4, "has only events", "--etcd-store", "evnts")
 	wantUnchanged(t, etcd)
-	l.fix(t, 0, "done: etcd-nospace", "--etcd-store", "events")
+	l.fix(t, 0, "etcd-nospace has finished", "--etcd-store", "events")
 	_, err := etcd.Put(t.Context(), "/after", "")
 	must(t, err)
 }

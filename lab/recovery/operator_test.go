@@ -151,7 +151,7 @@ func (o *operator) run(c command) bool {
 		return false
 	case strings.Contains(c.text, "restore-runbook"):
 		return o.restore(c, parseRunbook(out.stdout))
-	case strings.Contains(out.stdout+out.stderr, "done: etcd-member-"):
+	case strings.Contains(out.stdout+out.stderr, "DONE  etcd-member-"):
 		o.finished++
 	case strings.Contains(out.stderr, "doctor --node shows how to continue"):
 		o.follow(o.doctorAdvice(n))

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"strconv"
 	"strings"
 	"time"
@@ -31,6 +32,9 @@ type Config struct {
 
 	// Login, if set, returns the options with which one connection logs in as an etcd user.
 	Login func() []grpc.DialOption
+
+	// Dial, if set, connects to host:port through another machine, which adds TLS.
+	Dial func(ctx context.Context, addr string) (net.Conn, error)
 
 	// Exec, if set, replaces direct connections: it reaches host:port through etcdctl in its pod.
 	Exec func(ctx context.Context, addr string) (grpc.ClientConnInterface, error)
@@ -160,13 +164,17 @@ func (a *Actuator) dial(ctx context.Context, addr string) (*conn, error) {
 	if conf != nil {
 		endpoint, creds = "https://"+addr, credentials.NewTLS(conf)
 	}
+	options := loginOptions(a.config.Login)
+	if a.config.Dial != nil {
+		options = append(options, grpc.WithContextDialer(a.config.Dial))
+	}
 	// The client would try again, and elsewhere, by itself: a defragmentation
 	// that is tried again is two at a time.
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints:       []string{endpoint},
 		Logger:          zap.NewNop(),
 		MaxUnaryRetries: 1,
-		DialOptions: append(loginOptions(a.config.Login),
+		DialOptions: append(options,
 			grpc.WithTransportCredentials(creds),
 			grpc.WithUserAgent(a.config.Agent),
 			grpc.WithDisableRetry(),

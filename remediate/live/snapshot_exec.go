@@ -36,7 +36,7 @@ func (a *Actuator) saveOnNode(ctx context.Context, x remediate.Action) (remediat
 	case x.Args[remediate.ArgMustCopy] != "":
 		refusal := errors.New("nothing in the etcd container can copy a snapshot out, so none was saved")
 		return nil, &remediate.NotDone{Err: usererr.Hint(refusal,
-			"run ktriage fix etcd-snapshot as root on a control-plane node, without --etcd-via exec")}
+			"replace --etcd-via exec with --ssh, which brings the snapshot to this machine")}
 	}
 	return a.saveAndVerify(ctx, exec, x)
 }

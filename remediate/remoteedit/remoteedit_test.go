@@ -48,7 +48,7 @@ func TestANodeGetsAnAnswerToEachOfItsQuestions(t *testing.T) {
 	if err := r.run(t.Context(), stdin, stdout); err != nil {
 		t.Fatal(err)
 	}
-	if want := []bool{false, true, true}; !slices.Equal(got, want) || !strings.Contains(asked.String(), "on cp-1: second?") {
+	if want := []bool{false, true, true}; !slices.Equal(got, want) || !strings.Contains(asked.String(), "On cp-1: second?") {
 		t.Errorf("got %v after %q, want %v", got, asked.String(), want)
 	}
 }

@@ -85,7 +85,7 @@ func (r *rollout) run(ctx context.Context, policy Policy) (err error) {
 		r.OnOutage()
 	}
 	if len(r.hosts) > 1 && !r.readOnly && (!r.Brief || len(r.skipped) > 0) {
-		fmt.Fprintf(r.console.Stdout, "done: %s%s%s\n", abridged(r.done), list("not verified", r.unverified), list("skipped", r.skipped))
+		r.console.Done(abridged(r.done) + list("not verified", r.unverified) + list("skipped", r.skipped))
 	}
 	return nil
 }

@@ -85,6 +85,9 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	}
 	run.Journal = remediate.NewJournal(file, func(r remediate.Record) {
 		records = append(records, r)
+		if r.Event == remediate.Began && r.Step > 0 && s.OnStep != nil {
+			s.OnStep(p, r.Step)
+		}
 		s.progress(r)
 	})
 	// This finds out how etcd is reached. The state is checked again under the lock.
@@ -97,7 +100,7 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	conf := writer.Config{State: p.State, Kube: kube, Agent: "ktriage/" + s.Version, TLS: s.source.EtcdTLS}
 	conf.Subject, conf.HostRoot = p.Subject, s.HostRoot
 	conf.Node = memberNode{root: s.HostRoot, note: s.Note}
-	conf.Login = s.source.EtcdLogin
+	conf.Login, conf.Dial = s.source.EtcdLogin, s.source.EtcdDial()
 	if s.ViaExec {
 		conf.Exec = s.source.EtcdExec
 	}
@@ -121,7 +124,10 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	if !s.ViaExec { // its durations include starting etcdctl several times
 		s.rememberDefragRate(p.State.ClusterID, records)
 	}
-	s.Changed = remediate.Account(p, records)
+	s.Changed, s.Result = remediate.Account(p, records), remediate.Result(p, records)
+	if err == nil {
+		err = s.addToSeries(ctx, p)
+	}
 	s.leaveEvent(ctx, kube, p, s.Changed, err)
 	if h := new(remediate.Halt); errors.As(err, &h) && (h.Touched || h.Unsure) {
 		s.Note("%s", s.describeState(ctx, p.Recipe))

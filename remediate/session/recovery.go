@@ -140,7 +140,7 @@ func (s *Session) explainNoSnapshot(snap *collectors.Snapshot, err error) error 
 	members, gap := etcd.Members.One(snap)
 	node, nodeErr := s.inspectNode()
 	if members.Listed || nodeErr != nil || !etcdnode.Root(s.HostRoot).Exists(node.Database()) {
-		return err
+		return nil
 	}
 	otherwise := "if a member answers elsewhere, name it: --etcd-endpoints https://HOST:2379"
 	if why := cmp.Or(gap, members.Why); !why.TargetFailed() && why.Remedy != "" {

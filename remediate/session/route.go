@@ -1,32 +1,53 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/remediate"
 )
 
-// NeedsExec is the error of a plan that could not reach etcd directly, although --etcd-via exec may.
-type NeedsExec struct{ Cause error }
+// NoRoute is the error of a plan that could not reach etcd directly, although another route may.
+type NoRoute struct {
+	Routes []command.Route // those that may be able to run the recipe
+	Cause  error
+}
 
-func (n *NeedsExec) Error() string {
+func (n *NoRoute) Error() string {
 	return "etcd cannot be reached directly, because this machine has no client certificate for it or no route to it"
 }
 
-func (n *NeedsExec) Unwrap() error { return n.Cause }
+func (n *NoRoute) Unwrap() error { return n.Cause }
 
-// needsExec reports whether etcd runs in pods, and none of them has answered a direct request.
-func (s *Session) needsExec(r *remediate.Recipe, snap *collectors.Snapshot) bool {
-	if s.ViaExec || r.Kube || r == &remediate.MemberReplace {
+// lacksRoute reports whether the cluster has an etcd that did not answer a direct request, and the user has chosen no way to it.
+func (s *Session) lacksRoute(r *remediate.Recipe, snap *collectors.Snapshot) bool {
+	if s.ViaExec || s.ViaSSH || r.Kube || r == &remediate.MemberReplace {
 		return false
 	}
 	access, _ := etcd.HowReached.One(snap)
-	wasChosenByUser := access.Origin == etcd.Named || access.Store != "" || access.User != ""
+	wasChosenByUser := access.Origin == etcd.Named || access.User != ""
 	members, gap := etcd.Members.One(snap)
-	if wasChosenByUser || gap != nil || members.Listed {
+	if wasChosenByUser || members.Listed {
 		return false
 	}
-	return slices.ContainsFunc(members.Members, func(m etcd.Member) bool { return m.Pod != "" && m.Waiting == "" })
+	why := cmp.Or(gap, members.Why)
+	lacksCertificate := !access.Credentials && why != nil && why.Reason == collectors.Forbidden && why.Scheme() == "etcd"
+	return lacksCertificate || hasRunningPods(snap)
+}
+
+// otherRoutes leaves out etcdctl if a snapshot must arrive on this machine, because upstream's image cannot copy one out.
+func otherRoutes(snap *collectors.Snapshot, needsFile bool) []command.Route {
+	if needsFile || !hasRunningPods(snap) {
+		return []command.Route{{SSH: true}}
+	}
+	return []command.Route{{Exec: true}, {SSH: true}}
+}
+
+func hasRunningPods(snap *collectors.Snapshot) bool {
+	access, _ := etcd.HowReached.One(snap)
+	members, _ := etcd.Members.One(snap)
+	return access.Store == "" && slices.ContainsFunc(members.Members, func(m etcd.Member) bool { return m.Pod != "" && m.Waiting == "" })
 }

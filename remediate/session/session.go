@@ -15,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/collectors/live"
 	"github.com/ktriage/ktriage/internal/analysis/clusterid"
 	"github.com/ktriage/ktriage/internal/edit"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 )
 
@@ -24,6 +25,7 @@ type Session struct {
 	Open     func(fallback []string) (*live.Source, error)
 	Kube     live.Kubeconfig
 	ViaExec  bool // the sources reach etcd through etcdctl in its pods
+	ViaSSH   bool // they reach it through a node
 	StateDir string
 	HostRoot string // where the node's root is mounted; empty on the node itself
 	Version  string
@@ -34,10 +36,14 @@ type Session struct {
 	Verbose  bool // progress and refusals name guards
 	// Brief is for a recipe that is one step of a repair. Its progress has no numbers of steps, and no paths of journals.
 	Brief bool
+	// OnStep, if set, is called when a step begins, with its number from 1.
+	OnStep func(p *remediate.Plan, number int)
 	// Cluster, unless it is zero, is the only cluster that plans are made for.
 	Cluster clusterid.Identity
 	// Changed is set by Apply. It says what each step has changed, such as a member's size before and after.
 	Changed []string
+	// Result is set by Apply too. It is the headline of a plan that has finished.
+	Result string
 
 	source   *live.Source           // of the latest collection; knows how etcd is reached
 	last     *collectors.Collection // the latest collection; nil if it had a window
@@ -124,6 +130,7 @@ func (s *Session) state(ctx context.Context, r *remediate.Recipe) (remediate.Sta
 // Plan makes a plan for the cluster's current state.
 func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Options) (*remediate.Plan, error) {
 	now, snapshots := s.Now().UTC(), filepath.Join(s.StateDir, "snapshots")
+	needsFile := o.File != "" || r == &remediate.SaveSnapshot
 	if o.File == "" && (r == &remediate.SaveSnapshot || r == &remediate.NoSpace || r.ChangesMembership()) {
 		o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405Z")+".db")
 		if _, err := os.Lstat(o.File); err == nil { // commands that are pasted together run within a second
@@ -136,6 +143,11 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 			return nil, fmt.Errorf("--file: %w", err)
 		}
 		o.File = file
+	}
+	info, err := os.Stat(o.File)
+	inDirectory := r == &remediate.SaveSnapshot && err == nil && info.IsDir()
+	if o.Retain > 0 && !inDirectory {
+		return nil, usererr.Usagef("--retain needs a directory that exists, as in: ktriage etcd snapshot /backup --retain %d", o.Retain)
 	}
 	s.awaitsSlowMember = r.RelievesSlowMember()
 	if err := s.prepareRecovery(ctx, r); err != nil {
@@ -151,6 +163,9 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	if r.Kube {
 		o.SaveTo = filepath.Join(s.StateDir, "saved")
 	} else if st, err := r.ReadState(snap); err == nil { // Make reports the error
+		if inDirectory {
+			o.File = filepath.Join(o.File, seriesName(st, now))
+		}
 		o.SnapshotAt = newestSnapshot(snapshots, st)
 		o.DefragRate = s.defragRate(st.ClusterID)
 		seen := sights(s.StateDir, st.ClusterID, edit.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
@@ -159,11 +174,13 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 		}
 	}
 	p, err := r.Make(snap, o, "ktriage "+s.Version)
-	if err != nil && s.needsExec(r, snap) {
-		return nil, &NeedsExec{Cause: err}
+	if err != nil && r == &remediate.SaveSnapshot && !s.ViaSSH {
+		if onNode := s.explainNoSnapshot(snap, err); onNode != nil {
+			return nil, s.worded(onNode)
+		}
 	}
-	if err != nil && r == &remediate.SaveSnapshot {
-		err = s.explainNoSnapshot(snap, err)
+	if err != nil && s.lacksRoute(r, snap) {
+		return nil, &NoRoute{Routes: otherRoutes(snap, needsFile), Cause: err}
 	}
 	return p, s.worded(err)
 }

@@ -57,11 +57,12 @@ func (r Runner) Perform(ctx context.Context, a Action) error {
 	if r.OnVerified != nil {
 		r.OnVerified()
 	}
-	if !r.Brief {
-		result = "done: " + result
-	}
-	for line := range strings.SplitSeq(result, "\n") {
-		fmt.Fprintln(r.Console.Stdout, clean(line))
+	for i, line := range strings.Split(result, "\n") {
+		if i == 0 && !r.Brief {
+			r.Console.Done(clean(line))
+		} else {
+			fmt.Fprintln(r.Console.Stdout, clean(line))
+		}
 	}
 	return nil
 }

@@ -354,7 +354,7 @@ func (r Runner) printOutcome(e *journal.Entry, t Target, outcome string, unverif
 		}
 		return
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s of %s is %s%s\n", e.ID, clean(e.Target), outcome, lost)
+	r.Console.Done(fmt.Sprintf("edit %s of %s is %s%s", e.ID, clean(e.Target), outcome, lost))
 	if x, ok := t.(Exerciser); ok && len(x.Exercised()) > 0 {
 		fmt.Fprintf(r.Console.Stdout, "seen to work: %s\n", strings.Join(x.Exercised(), ", "))
 	}

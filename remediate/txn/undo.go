@@ -112,7 +112,7 @@ func (r Runner) Keep(e *journal.Entry) error {
 	if err := r.mark(e, journal.Kept); err != nil {
 		return err
 	}
-	fmt.Fprintf(r.Console.Stdout, "done: edit %s is ended; %s stays as it is, unverified\n", e.ID, clean(e.Target))
+	r.Console.Done(fmt.Sprintf("edit %s is ended; %s stays as it is, unverified", e.ID, clean(e.Target)))
 	if unit := unitOf(e); unit != "" {
 		fmt.Fprintf(r.Console.Stdout, "the service may still use the previous content; to load the present one, run on its node:\n"+
 			"  systemctl daemon-reload && systemctl restart %s\n", clean(unit))

@@ -57,6 +57,18 @@ defrag:
   # Also defragment a cluster of fewer than three members. All API requests stall meanwhile.
   allowSingleMember: false
 
+# Also save etcd snapshots. Its pod runs as that of defrag does. A snapshot holds every Secret of the cluster.
+snapshots:
+  enabled: false
+  # In UTC. A snapshot is refused while a defragmentation runs.
+  schedule: "37 0 * * *"
+  # How many to keep. An older one is deleted only after a new one is verified.
+  retain: 7
+  # Set one of these: a PersistentVolumeClaim in the release's namespace, or a directory that every
+  # control-plane node has, such as an NFS mount. Root without capabilities must be able to write to it.
+  claimName: ""
+  hostPath: ""
+
 # For base and report: each run also starts a canary Deployment and deletes it (--probe).
 probe:
   enabled: false

@@ -185,7 +185,9 @@ func (c Connection) missing(args []string) (text string, words int) {
 	for _, f := range flags {
 		switch {
 		case has(f.Name):
-		case f.Value == "true" || !Usable(f.Value):
+		case f == Flag{"ssh", "auto"}:
+			text += " --ssh"
+		case f.Value == "true" || f.Name == "ssh" || !Usable(f.Value): // their value is optional
 			text += " --" + f.Name + "=" + Quote(f.Value)
 		default:
 			text += " --" + f.Name + " " + Quote(f.Value)

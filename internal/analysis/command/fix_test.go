@@ -32,7 +32,7 @@ func TestFixSurvivesItsArguments(t *testing.T) {
 		"etcd-nospace --delete-events --namespaces a,b --allow-down --etcd-via exec",
 		"etcd-snapshot --kubeconfig /dev/null --etcd-endpoints https://10.0.0.1:2379 --members cp-1",
 		"events-prune --older-than 10m",
-		"etcd-defrag --settle 0s",
+		"etcd-defrag --settle 5s",
 	} {
 		args := Args{"fix"}.With(strings.Fields(line)...)
 		if fix, err := DecodeFix(args); err != nil || !reflect.DeepEqual(fix.Args(), args) {

@@ -44,7 +44,7 @@ var deployedRoles = []deployedRole{
 	{"-probe", func(delivery.Options) []permissions.Need {
 		return permissions.Probe("{{ quote .Values.probe.namespace }}", permissions.ForChecks(suite.All(), "kube-system"))
 	}, "", `include "ktriage.probes" .`, "rbac-probe.yaml"},
-	{"-cures", func(delivery.Options) []permissions.Need { return (&delivery.Options{}).Needs(true) }, "defrag/rbac.yaml", ".Values.defrag.enabled", "rbac-defrag.yaml"},
+	{"-cures", func(delivery.Options) []permissions.Need { return (&delivery.Options{}).Needs(true) }, "defrag/rbac.yaml", "or .Values.defrag.enabled (.Values.snapshots).enabled", "rbac-defrag.yaml"},
 }
 
 // deployRoles are the roles in deploy, by their file there. Those of kustomize and

@@ -2,9 +2,9 @@ package docgen
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/suite"
 	"github.com/ktriage/ktriage/internal/config/permissions"
 	"github.com/ktriage/ktriage/internal/run/delivery"
@@ -24,8 +24,8 @@ func permissionsDoc() []byte {
 		"extension API servers elsewhere, add their namespaces with `--webhook-namespaces`.\n\n| " +
 		"permission | needed by |\n|---|---|\n")
 	for _, n := range permissions.ForChecks(suite.All()) {
-		by := slices.Clone(n.By)
-		fmt.Fprintf(&b, "| %s | %s |\n", n.Right, strings.Join(by, ", "))
+		const examples = 4
+		fmt.Fprintf(&b, "| %s | %s |\n", n.Right, checks.List(n.By, examples))
 	}
 	b.WriteString("\n## To write reports\n\nThese are for the flags of `ktriage report` and for etcd recipes. " +
 		"Roles include them only if `ktriage permissions` gets the\nsame flag (`--cures` for recipes). " +

@@ -43,7 +43,7 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 		return proof.Result{}, err
 	}
 	runner := l.newRunner()
-	if confirmed, err := l.confirm(ctx, runner, record, preparations(p)); !confirmed {
+	if confirmed, err := l.confirm(ctx, runner, record, slices.DeleteFunc(slices.Clone(preparations(p)), isMereLook)); !confirmed {
 		return proof.Result{}, err
 	}
 	unlock, err := l.Store.Lock(record.ID)
@@ -52,6 +52,12 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	}
 	defer unlock()
 	return l.carryOut(ctx, runner, record, l.verificationView(p))
+}
+
+// isMereLook reports whether a step before a plan only shows what the diagnosis and the preview have read already.
+func isMereLook(step report.Remedy) bool {
+	decides := step.Parts == nil || step.Parts.Decides || step.Parts.If != "" || step.Parts.Rerun
+	return step.Role == checks.Inspect && step.Risk == checks.ReadOnly && step.Command != "" && !decides
 }
 
 // weighUnproven leaves a plan with an unproven revert to a person, and tells them what is in doubt.
@@ -101,25 +107,13 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 
 // agree asks the one question of a plan. A dangerous plan needs the whole word.
 func (l *Loop) agree(ctx context.Context, question string, isDangerous bool) (bool, error) {
-	var agreed bool
-	var lead string
-	if name := l.clusterName(); name != "" {
-		lead = "The cluster is " + name + ". "
-	}
 	switch {
 	case l.DryRun:
 		return false, nil
-	case l.Yes:
-		agreed = true
-	case isDangerous:
-		agreed = l.Console.Prompt(ctx, lead+"Type yes to continue:") == "yes"
-	default:
-		agreed = l.Console.Ask(ctx, lead+question)
+	case l.Yes, l.Console.Agree(ctx, l.clusterName(), question, isDangerous):
+		return true, nil
 	}
-	if !agreed {
-		return false, txn.ErrNotConfirmed
-	}
-	return true, nil
+	return false, txn.ErrNotConfirmed
 }
 
 // waitAfter returns how long the proof of a plan is watched. It cannot pass before the operator has run the commands that are left.
@@ -136,8 +130,9 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	record.Obstacle = "" // of an earlier attempt
 	l.draw(func(*layout.Screen) {})
 	wait := l.waitAfter(record)
-	if err := runner.Apply(ctx, record); err != nil {
-		stopped, _ := errors.AsType[*sequence.StepError](err)
+	err := runner.Apply(ctx, record)
+	stopped, _ := errors.AsType[*sequence.StepError](err)
+	if err != nil {
 		if stopped != nil && stopped.Result == sequence.Refused && !record.HasStarted() {
 			record.Stage = sequence.Kept
 			return proof.Result{}, errors.Join(fmt.Errorf("nothing was changed: %w", err), l.Store.Save(record))
@@ -170,7 +165,11 @@ func (l *Loop) carryOut(ctx context.Context, runner *sequence.Runner, record *se
 	result = withReverts(result, record, l.latest)
 	l.recordVerdict(record, result, states)
 	l.draw(func(s *layout.Screen) {
-		fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)
+		if ctx.Err() != nil && result.Verdict == proof.CannotTell {
+			addInterruption(s, record, stopped)
+		} else {
+			fixview.Verdict(s, record.Problem, result, l.latest, l.Verbose)
+		}
 		if record.Obstacle != "" {
 			s.Row("Obstacle", layout.Sentence("the plan cannot work, because "+record.Obstacle))
 		}

@@ -49,10 +49,16 @@ func (l *Loop) Guide(ctx context.Context) (proof.Verdict, error) {
 	for isFirst := t.verdict == ""; ctx.Err() == nil; {
 		p, found := l.nextProblem(t)
 		if !found {
+			if _, isAnyLeft := l.nextProblem(tour{}); t.verdict == proof.Fixed && !isAnyLeft && !isFirst {
+				l.draw(l.addNothingLeft)
+			}
 			return l.endTour(t, isFirst)
 		}
 		if p.ID != shown.ID || p.Summary != shown.Summary {
-			l.draw(func(s *layout.Screen) { fixview.Headline(s, l.latest, p) })
+			l.draw(func(s *layout.Screen) {
+				fixview.Headline(s, l.latest, p)
+				l.addLateSymptom(s, p)
+			})
 			if !isFirst && !l.Console.Ask(ctx, l.nextQuestion(t, p)) {
 				t.hasDeclined = true
 				break

@@ -68,5 +68,5 @@ func (o *operator) Decide(ctx context.Context, question string) bool {
 		return false
 	}
 	o.Console.EraseProgress()
-	return o.Console.Ask(ctx, layout.Capitalize(question))
+	return o.Console.Decide(ctx, question)
 }

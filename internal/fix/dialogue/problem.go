@@ -152,7 +152,7 @@ func (l *Loop) askWhich(ctx context.Context, count int) (_ int, isChosen bool) {
 	for i := range count {
 		numbers = append(numbers, strconv.Itoa(i+1))
 	}
-	i := slices.Index(numbers, l.Console.Prompt(ctx, "Which? ["+strings.Join(numbers, "/")+"/N]"))
+	i := l.Console.Choose(ctx, "Which? ["+strings.Join(numbers, "/")+"/N]", numbers...)
 	return i, i >= 0
 }
 
@@ -170,6 +170,7 @@ func (l *Loop) isCritical(p report.Problem) bool { return p.Status == checks.Cri
 func (l *Loop) nameNextProblem() {
 	p, found := l.nextProblem(tour{})
 	if !found {
+		l.draw(l.addNothingLeft)
 		return
 	}
 	if i := slices.IndexFunc(l.latest.Problems, l.isCritical); i >= 0 {
@@ -181,6 +182,7 @@ func (l *Loop) nameNextProblem() {
 	}
 	l.draw(func(s *layout.Screen) {
 		l.addHeadline(s, p)
+		l.addLateSymptom(s, p)
 		s.Command("Next", next)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/internal/model/workload"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
 // A success is a plan whose proof has passed.
@@ -26,6 +27,18 @@ func (l *Loop) isOver(p report.Problem) bool {
 		return true
 	}
 	return l.success != nil && l.success.proof.IsLeftover(l.success.before, l.latest, p, l.success.at)
+}
+
+// addLateSymptom says so if a warning was a symptom of the problem that has just been fixed. For example, a kubelet renews its Lease
+// only some seconds after writes work again.
+func (l *Loop) addLateSymptom(s *layout.Screen, p report.Problem) {
+	if !l.isLastLook() || p.Status != checks.Warning || hasID(l.success.before.Problems, p.ID) {
+		return
+	}
+	repaired, _ := findProblem(l.success.before, l.success.proof.ID)
+	if slices.ContainsFunc(repaired.Symptoms, func(symptom report.Symptom) bool { return symptom.Check == p.Check && symptom.Status.Bad() }) {
+		s.Row("Note", "This was a symptom of the problem that is fixed, and may clear within a minute.")
+	}
 }
 
 // succeed takes the problems that are left from the proof's last look. That look is too short for a rate: it may miss one,

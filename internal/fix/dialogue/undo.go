@@ -149,7 +149,7 @@ func (l *Loop) Keep(ctx context.Context, record *sequence.Record) error {
 	output, err := l.newRunner().Keep(ctx, record)
 	l.print(func(s *layout.Screen) { fixview.Output(s, "", redact.Setting(output)) })
 	if err == nil {
-		fmt.Fprintf(l.Console.Stdout, "done: plan %s is ended; the cluster stays as it is\n", record.ID)
+		l.Console.Done("plan " + record.ID + " is ended; the cluster stays as it is")
 	}
 	return err
 }

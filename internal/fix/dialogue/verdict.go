@@ -1,6 +1,7 @@
 package dialogue
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/ktriage/ktriage/checks"
@@ -62,4 +63,36 @@ func (l *Loop) addNext(s *layout.Screen, p report.Problem) {
 
 func (l *Loop) doctorCommand(flags ...string) string {
 	return l.Connection.Command(command.Args{"doctor"}.With(l.View.ViewFlags()...).With(flags...).String())
+}
+
+// addInterruption says what an interrupted plan has changed. stopped is nil if only its proof was interrupted.
+func addInterruption(s *layout.Screen, record *sequence.Record, stopped *sequence.StepError) {
+	var done []string
+	for _, step := range record.Steps {
+		if step.State == sequence.Done {
+			done = append(done, fixview.Title(step.Remedy))
+		}
+	}
+	isUnfinished := stopped != nil && stopped.Result == sequence.Stopped
+	headline := fmt.Sprintf("The plan has done %d of %s", len(done), checks.Count(len(record.Steps), "step"))
+	switch {
+	case stopped == nil:
+		headline += ", but its result was not checked"
+	case len(done) == 0 && stopped.Result == sequence.Restored:
+		headline = "The change was taken back, so nothing is changed"
+	}
+	s.Headline(layout.Warning, "INTERRUPTED", headline)
+	s.Gap()
+	s.Row("Done", slices.Compact(done)...)
+	if isUnfinished {
+		s.Row("Partly", fixview.Title(record.Steps[stopped.Step].Remedy))
+	}
+}
+
+// addNothingLeft ends a run that has fixed the last problem.
+func (l *Loop) addNothingLeft(s *layout.Screen) {
+	s.Row("Note", "No other problem was found.")
+	if l.latest.Totals.Unknown > 0 && l.latest.Status == checks.Unknown {
+		part.Row(s, "Next", answer.Line{Text: "Some checks could not run. To see which:", Command: l.doctorCommand()})
+	}
 }

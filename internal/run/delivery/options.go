@@ -35,18 +35,8 @@ func (o *Options) Complete(env *run.Env) error {
 	if o.Record == "-" {
 		return usererr.Usagef("--record needs the name of a file")
 	}
-	var name string
-	if o.Webhook == "" {
-		o.Webhook, name = env.Getenv("KTRIAGE_WEBHOOK_URL"), "KTRIAGE_WEBHOOK_URL"
-	} else {
-		name = "--webhook"
-	}
-	if o.Webhook != "" {
-		u, err := url.Parse(o.Webhook)
-		if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" {
-			return usererr.Usagef("%s is not a URL such as https://HOST/PATH", name) // what it is may be a secret
-		}
-		o.hook = &sender.Webhook{URL: u, Authorization: env.Getenv("KTRIAGE_WEBHOOK_AUTHORIZATION"), Agent: "ktriage/" + env.Version}
+	if err := o.openWebhook(env); err != nil {
+		return err
 	}
 	if err := o.CheckStorage(); err != nil {
 		return err
@@ -59,6 +49,23 @@ func (o *Options) Complete(env *run.Env) error {
 		return usererr.Hint(usererr.Usagef("--events needs a stored report to compare with"),
 			"add --dir, --to-configmap or --baseline")
 	}
+	return nil
+}
+
+// openWebhook leaves the hook nil if neither the flag nor the environment names one.
+func (o *Options) openWebhook(env *run.Env) error {
+	name := "--webhook"
+	if o.Webhook == "" {
+		o.Webhook, name = env.Getenv("KTRIAGE_WEBHOOK_URL"), "KTRIAGE_WEBHOOK_URL"
+	}
+	if o.Webhook == "" {
+		return nil
+	}
+	u, err := url.Parse(o.Webhook)
+	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" {
+		return usererr.Usagef("%s is not a URL such as https://HOST/PATH", name) // what it is may be a secret
+	}
+	o.hook = &sender.Webhook{URL: u, Authorization: env.Getenv("KTRIAGE_WEBHOOK_AUTHORIZATION"), Agent: "ktriage/" + env.Version}
 	return nil
 }
 

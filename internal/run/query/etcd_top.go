@@ -41,7 +41,7 @@ func EtcdTop(ctx context.Context, env *run.Env, src run.Options, opts TopOptions
 	if err != nil {
 		return nil, err
 	}
-	doc := topOf(ctx, env, o, rec, opts)
+	doc := topOf(ctx, env, o, rec, opts, src.Etcd.Relay != nil)
 	if err := keep(); err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func EtcdTop(ctx context.Context, env *run.Env, src run.Options, opts TopOptions
 }
 
 // topOf scans etcd, or falls back to the API servers' metrics.
-func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Recorder, opts TopOptions) *etcdview.Top {
+func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Recorder, opts TopOptions, isRelayed bool) *etcdview.Top {
 	var why *collectors.Gap
 	if !opts.FromMetrics {
 		reader, gap := etcdview.WhomToRead(env.Collect(ctx, o, rec, etcdview.TopFacts...))
@@ -61,6 +61,9 @@ func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Record
 			}
 		}
 		why = gap
+		if lacksCertificate := gap.Reason == collectors.Forbidden && gap.Scheme() == "etcd" && gap.Kind == ""; lacksCertificate && o.Meta == nil && !isRelayed {
+			why = gap.With("read the keys on a control-plane node: ktriage etcd top --ssh")
+		}
 	}
 	return etcdview.NewStoreTop(env.Collect(ctx, o, rec, etcdview.StoreTopFacts...), o.Name, why)
 }

@@ -14,12 +14,12 @@ import (
 
 // A Console is the streams, environment and clock of one invocation.
 type Console struct {
-	Stdin                io.Reader
-	Stdout, Stderr       io.Writer
-	StdoutTTY, StderrTTY bool
-	NoColor              bool // --color=never
-	Getenv               func(string) string
-	Now                  func() time.Time
+	Stdin                          io.Reader
+	Stdout, Stderr                 io.Writer
+	StdinTTY, StdoutTTY, StderrTTY bool
+	NoColor                        bool // --color=never
+	Getenv                         func(string) string
+	Now                            func() time.Time
 
 	Name    string                                   // "ktriage" or "kubectl ktriage"
 	Renamer func(text string, keep ...string) string // nil if Name is "ktriage"
@@ -31,6 +31,8 @@ type Console struct {
 	Relayed bool
 	// Cluster, if set, names the cluster that a confirmation is about.
 	Cluster string
+	// IsDangerous makes a confirmation need the whole word.
+	IsDangerous bool
 }
 
 // notePrefix is how programs, and the near end of --ssh, recognise a note.
@@ -56,6 +58,17 @@ func (c *Console) Passing(format string, args ...any) {
 		return
 	}
 	fmt.Fprintln(c.PassingTo, notePrefix+c.printable(fmt.Sprintf(format, args...)))
+}
+
+// Done writes the result of an edit to standard output. A person gets it as the result of a recipe or of a problem's plan.
+// The text must be free of control characters.
+func (c *Console) Done(result string) {
+	if !c.StdoutTTY || c.Relayed {
+		fmt.Fprintln(c.Stdout, "done: "+result)
+		return
+	}
+	screen := layout.Screen{Color: c.Getenv("NO_COLOR") == "" && c.Getenv("TERM") != "dumb" && !c.NoColor}
+	fmt.Fprintf(c.Stdout, "\n%s  %s\n", screen.Paint(layout.Good, "DONE"), result)
 }
 
 // PrintError writes why a command failed, and then what to try. The hint may be empty. Neither is wrapped, since

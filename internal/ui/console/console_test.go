@@ -26,15 +26,6 @@ func TestInterruptAtTheQuestion(t *testing.T) {
 	})
 }
 
-func TestOnlyYesIsYes(t *testing.T) {
-	for typed, want := range map[string]bool{"yes\n": true, " yes \n": true, "y\n": false, "YES\n": false, "\n": false, "": false, "yes please\n": false} {
-		c := &Console{Stdin: strings.NewReader(typed), Stderr: io.Discard}
-		if got := c.Confirm(t.Context()); got != want {
-			t.Errorf("typed %q: got %v", typed, got)
-		}
-	}
-}
-
 func TestNotesCannotMoveTheCursor(t *testing.T) {
 	var out bytes.Buffer
 	(&Console{Stderr: &out}).Note("%s", "x\x1b[2J\rgone")

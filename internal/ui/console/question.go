@@ -4,28 +4,50 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+
+	"github.com/ktriage/ktriage/internal/ui/layout"
 )
 
-// Confirm asks the user to type yes after a preview. An interrupt counts as no.
+// Confirm asks the question that follows a preview.
 func (c *Console) Confirm(ctx context.Context) bool {
-	prompt := "type yes to do this: "
-	if c.Cluster != "" {
-		prompt = "the cluster is " + c.Cluster + "; " + prompt
+	return c.Agree(ctx, c.Cluster, "Continue?", c.IsDangerous)
+}
+
+// Agree asks the one question of a plan. The cluster's name may be empty. A dangerous plan needs the whole word.
+func (c *Console) Agree(ctx context.Context, cluster, question string, isDangerous bool) bool {
+	var lead string
+	if cluster != "" {
+		lead = "The cluster is " + cluster + ". "
 	}
-	return c.Prompt(ctx, notePrefix+prompt) == "yes"
+	if isDangerous {
+		return c.Choose(ctx, lead+"Type yes to continue:", "yes") == 0
+	}
+	return c.Ask(ctx, lead+question)
 }
 
-// Decide asks the user to answer a question by typing yes. An interrupt counts as no.
+// Decide asks whether to take a risk.
 func (c *Console) Decide(ctx context.Context, question string) bool {
-	c.Note("%s", question)
-	return c.Confirm(ctx)
+	return c.Ask(ctx, layout.Capitalize(question))
 }
 
-// Ask puts a question that y or yes answers. Anything else counts as no.
+// Ask puts a question that y or yes answers.
 func (c *Console) Ask(ctx context.Context, question string) bool {
-	answer := strings.ToLower(c.Prompt(ctx, question+" [y/N] "))
-	return answer == "y" || answer == "yes"
+	return c.Choose(ctx, question+" [y/N]", "y", "yes") >= 0
+}
+
+// Choose returns the index of the answer that the user types. It is -1 for no, an empty line and an interrupt.
+// Any other answer is asked again on a terminal. In a pipe it counts as no, because the next line answers the next question.
+func (c *Console) Choose(ctx context.Context, question string, answers ...string) int {
+	for {
+		answer := strings.ToLower(c.Prompt(ctx, question))
+		isNo := answer == "" || answer == "n" || answer == "no"
+		if i := slices.Index(answers, answer); i >= 0 || isNo || !c.StdinTTY {
+			return i
+		}
+		fmt.Fprintf(c.Stderr, "Answer %s, or n to stop.\n", strings.Join(answers, " or "))
+	}
 }
 
 // Prompt returns the line that the user types, without surrounding spaces. It is empty after an interrupt.

@@ -174,7 +174,7 @@ func testDefrag(t *testing.T, lab *kubeadm.Lab, via string) {
 		from = lab.Workstation
 	}
 	out, err := from.Ktriage(ctx, "fix", "etcd-defrag", "--etcd-via="+via,
-		"--yes", "--max-stall=10s", "--settle=2s", "--rule=free >= 8*MiB")
+		"--yes", "--max-stall=10s", "--rule=free >= 8*MiB")
 	must(t, err)
 	t.Log(out.Stdout, out.Stderr)
 	if out.Exit != 0 {

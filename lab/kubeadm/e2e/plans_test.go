@@ -172,7 +172,7 @@ func testDeletedBindings(t *testing.T, lab *kubeadm.Lab) {
 func testOfferedExec(t *testing.T, lab *kubeadm.Lab) {
 	const defrag = "ktriage fix etcd-defrag --allow-single-member --rule=true"
 	typed(t, lab.Workstation, defrag, 4, defrag, "--etcd-via exec")
-	typed(t, lab.Workstation, onTerminal(defrag, "y", "yes"), 0, "done: etcd-defrag")
+	typed(t, lab.Workstation, onTerminal(defrag, "y", "yes"), 0, "Defragmented")
 }
 
 func testOfferedSSH(t *testing.T, lab *kubeadm.Lab) {

@@ -16,7 +16,7 @@ import (
 
 var (
 	quietNodes = flag.Int("quiet-nodes", affordableNodes(), "how many control-plane nodes TestQuiet starts")
-	kubernetes = flag.String("kubernetes", "", "the minor `version` that TestQuiet runs")
+	kubernetes = flag.String("kubernetes", "", "the minor `version` that TestQuiet and TestMaintenance run")
 	workers    = flag.Int("workers", 0, "how many workers TestQuiet starts")
 	quietFor   = flag.Duration("quiet-for", 30*time.Minute, "how long TestQuiet observes the cluster")
 	restart    = flag.Bool("restart", false, "in TestQuiet, also restart the control plane's static pods one by one")

@@ -107,27 +107,32 @@ func testRestore(t *testing.T, lab *kubeadm.Lab) {
 				t.Errorf("got %s as the first problem of an unfinished restore", got)
 			}
 		}
-		var wg sync.WaitGroup
-		for name := range strings.SplitSeq(block[1], ", ") {
-			m, err := lab.Machine(name)
-			must(t, err)
-			wg.Go(func() {
-				shell := m.Command(ctx, "bash")
-				shell.Stdin = strings.NewReader(block[2])
-				out, err := shell.CombinedOutput()
-				if t.Logf("%s: %s", name, out); err != nil {
-					t.Errorf("%s: %v", name, err)
-				}
-			})
-		}
-		if wg.Wait(); t.Failed() {
-			t.FailNow()
-		}
+		runOnNodes(t, lab, block[1], block[2])
 	}
 	wantCluster(t, lab.Nodes)
 	must(t, lab.Nodes[0].Run(ctx, localEtcdctl+`kubectl get configmap too-late 2>&1 | grep NotFound
 		kubectl create configmap after -o json | jq -e '.metadata.resourceVersion | tonumber > 1e9'
 		etcdctl get x --rev=1000000000 2>&1 | grep compacted`))
+}
+
+// runOnNodes runs a block of a runbook on its nodes at once.
+func runOnNodes(t *testing.T, lab *kubeadm.Lab, nodes, script string) {
+	var wg sync.WaitGroup
+	for name := range strings.SplitSeq(nodes, ", ") {
+		m, err := lab.Machine(name)
+		must(t, err)
+		wg.Go(func() {
+			shell := m.Command(t.Context(), "bash")
+			shell.Stdin = strings.NewReader(script)
+			out, err := shell.CombinedOutput()
+			if t.Logf("%s: %s", name, out); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+	if wg.Wait(); t.Failed() {
+		t.FailNow()
+	}
 }
 
 func testRemove(t *testing.T, lab *kubeadm.Lab) {

@@ -40,6 +40,8 @@ A --listen in args overrides the chart's, so the probes must then keep to the po
 true
 {{- else if .Values.defrag.enabled -}}
 {{- fail "defrag.enabled needs kubeSystemRoles, because the defragmentation holds a Lease in kube-system" -}}
+{{- else if (.Values.snapshots).enabled -}}
+{{- fail "snapshots.enabled needs kubeSystemRoles, because a failed backup is announced in kube-system" -}}
 {{- end -}}
 {{- end }}
 
@@ -63,7 +65,7 @@ to "" and k3s and RKE2 set it to "true". A node needs to match only one term, so
 {{- end }}
 
 {{- /* A pod's spec but for its restartPolicy. Of a dict: root; args; etcd, whether it asks etcd
-itself; state, whether it keeps a journal on the node; serve, whether it serves. */}}
+itself; state, whether it keeps a journal on the node; serve, whether it serves; snapshots, the volume for those. */}}
 {{- define "ktriage.pod" -}}
 {{- $v := .root.Values -}}
 {{- $keepsState := and (not .state) (include "ktriage.keepsState" .root) -}}
@@ -173,6 +175,10 @@ containers:
     readOnly: true
   {{- end }}
   {{- end }}
+  {{- if .snapshots }}
+  - name: snapshots
+    mountPath: /snapshots
+  {{- end }}
   {{- if .state }}
   - name: state
     mountPath: /var/lib/ktriage
@@ -196,6 +202,10 @@ volumes:
     path: {{ $v.etcd.path }}/{{ $file }}
     type: File
 {{- end }}
+{{- end }}
+{{- with .snapshots }}
+- name: snapshots
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if .state }}
 # The journal, which --resume goes on from, outlives the pod.

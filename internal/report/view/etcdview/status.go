@@ -34,6 +34,9 @@ type Status struct {
 
 	SplitBrain string `json:"splitBrain,omitempty"` // set if the endpoints belong to different clusters
 
+	// FromMetrics says that the run had no client certificate. Metrics lack the raft term, the storage version and the errors.
+	FromMetrics bool `json:"fromMetrics,omitempty"`
+
 	quorum etcd.Quorum // zero if not known
 }
 
@@ -110,7 +113,7 @@ type Store struct {
 // StatusFacts are what NewStatus reads. StoreFacts are what it reads besides
 // where etcd itself does not answer.
 var (
-	StatusFacts = []collectors.Any{etcd.Members, etcd.Status, etcd.ServerMetrics, etcd.DB, etcd.Versions, etcd.Roles, etcd.HowFar,
+	StatusFacts = []collectors.Any{etcd.HowReached, etcd.Members, etcd.Status, etcd.ServerMetrics, etcd.DB, etcd.Versions, etcd.Roles, etcd.HowFar,
 		etcd.HistoryMetrics, etcd.RaisedAlarms, etcd.Reached, etcd.WhoIsWho, etcd.Votes, etcd.HealthEndpoint}
 	StoreFacts = []collectors.Any{apiserver.StorageSize, apiserver.StoreLatency, apiserver.StoreErrors, apiserver.ObjectCounts}
 )
@@ -128,7 +131,9 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 	if m.Split != nil {
 		d.SplitBrain = m.Split.String()
 	}
-	if !m.Listed {
+	access, _ := etcd.HowReached.One(s)
+	wasNotGivenAccess := access.Origin == etcd.FromCluster && !access.Credentials
+	if d.FromMetrics = !m.Listed && wasNotGivenAccess && m.Why.Reason == collectors.Forbidden; !m.Listed && !d.FromMetrics {
 		d.gap("etcd", "the member list", m.Why)
 	}
 	for _, x := range m.Members {
@@ -258,7 +263,7 @@ func (d *Status) member(s *collectors.Snapshot, x etcd.Member) Member {
 		}
 	case out.By == "health":
 		d.gap(x.Name, "the status and metrics", stGap)
-	default:
+	case !d.FromMetrics:
 		d.gap(x.Name, "the raft term, storage version and errors", stGap)
 	}
 	return out

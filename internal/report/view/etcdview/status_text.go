@@ -26,6 +26,10 @@ func (d *Status) Draw(s *layout.Screen, wide bool) {
 	addSource(s, d.Source, d.At)
 	addTable(s, d.memberTable(wide), wide)
 	addTable(s, d.storeTable(), wide)
+	if d.FromMetrics && d.Answered() {
+		s.Gap()
+		s.Text(layout.Faint, "This is from etcd's metrics. For the values marked ?, add --ssh or --etcd-via exec.")
+	}
 	addGaps(s, d.Gaps)
 }
 

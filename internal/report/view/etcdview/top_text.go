@@ -52,6 +52,9 @@ func (d *Top) isUnread() bool {
 	return len(d.Gaps) > 0 && (len(d.Groups) == 0 || d.From == "apiserver" && d.Keys == 0)
 }
 
+// notableDatabase is the size from which etcd's own overhead no longer explains a database that is far larger than its values.
+const notableDatabase = 32 << 20
+
 // conclusion says how much etcd holds, and of what. It does not judge that.
 func (d *Top) conclusion() (checks.Status, string) {
 	switch {
@@ -74,8 +77,7 @@ func (d *Top) conclusion() (checks.Status, string) {
 		return checks.Info, text
 	}
 	if d.Bytes == nil || d.Unsized > 0 {
-		most := slices.MaxFunc(all, func(a, b TopGroup) int { return cmp.Compare(a.Keys, b.Keys) })
-		return checks.Info, fmt.Sprintf("%s, and the most numerous are %s", text, most.name())
+		return checks.Unknown, text + ", but what takes the space is not known"
 	}
 	size := checks.Bytes(*d.Bytes)
 	if d.Estimated {
@@ -83,6 +85,13 @@ func (d *Top) conclusion() (checks.Status, string) {
 	}
 	bytes := func(g TopGroup) int64 { return *cmp.Or(g.Bytes, new(int64)) }
 	largest := slices.MaxFunc(all, func(a, b TopGroup) int { return cmp.Compare(bytes(a), bytes(b)) })
+	if d.DBInUse != nil && *d.DBInUse > max(notableDatabase, 3**d.Bytes) && d.Prefix == "" {
+		rest := "old revisions"
+		if d.From == "apiserver" { // its size is that of the file
+			rest = "old revisions and free pages"
+		}
+		return checks.Info, fmt.Sprintf("%s (%s), and %s take most of the database's %s", text, size, rest, checks.Bytes(*d.DBInUse))
+	}
 	return checks.Info, fmt.Sprintf("%s (%s), and %s take the most space", text, size, largest.name())
 }
 

@@ -64,6 +64,42 @@ func Text(s *layout.Screen, conn command.Connection, p *remediate.Plan, verbose 
 	return s.String()
 }
 
+// Compact renders a plan that has steps for the question on a terminal, in the layout of a problem's plan.
+func Compact(s *layout.Screen, conn command.Connection, p *remediate.Plan) string {
+	p = connected(conn, p)
+	s.Row("Plan", title(p)+".")
+	for i, step := range p.Steps {
+		lead := s.Label("")
+		clauses := []string{plainText(step.Why), effect(step, p.Steps[:i], false)}
+		if !slices.Contains(needNoUndo, step.Action.Kind) {
+			clauses = append(clauses, undoClause(step))
+		}
+		if len(p.Steps) > 1 { // else the title is the step
+			lead += fmt.Sprintf("%d. ", i+1)
+			s.Hang(lead, layout.Plain, sentences(step.Describe(), false, p.State))
+		}
+		text := strings.Join(slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" }), "; ")
+		pasteable(s, term.Pad("", term.Columns(lead)), text, p.State)
+	}
+	label := "Note"
+	for _, note := range p.Notes {
+		pasteable(s, s.Label(label), plainText(note), p.State)
+		label = ""
+	}
+	return s.String()
+}
+
+// Done renders the result of a plan that has finished, and what each of its steps has changed.
+func Done(s *layout.Screen, result string, changes []string) string {
+	s.Raw("")
+	s.Headline(part.Tone(checks.OK), "DONE", result)
+	if len(changes) > 1 {
+		s.Gap()
+		s.Row("Changed", changes...)
+	}
+	return s.String()
+}
+
 // needNoUndo lists the steps that lose neither data nor a setting.
 var needNoUndo = []remediate.Kind{
 	remediate.Snapshot, remediate.Defragment, remediate.MoveLeader, remediate.Disarm, remediate.VerifyWrite, remediate.HandOver,
@@ -74,6 +110,10 @@ func headline(s *layout.Screen, p *remediate.Plan) {
 		s.Headline(layout.Strong, "PLAN", string(p.Recipe)+" has nothing to do")
 		return
 	}
+	s.Headline(layout.Strong, "PLAN", title(p))
+}
+
+func title(p *remediate.Plan) string {
 	title := string(p.Recipe)
 	if recipe, ok := remediate.Find(p.Recipe); ok {
 		title = layout.Capitalize(recipe.Title)
@@ -81,8 +121,11 @@ func headline(s *layout.Screen, p *remediate.Plan) {
 	if len(p.Steps) == 1 { // this is more exact: the recipe's title describes its default options
 		title = layout.Capitalize(p.Steps[0].Describe())
 	}
-	s.Headline(layout.Strong, "PLAN", title+" ("+checks.Count(len(p.Steps), "step")+duration(p)+")")
+	return title + " (" + checks.Count(len(p.Steps), "step") + duration(p) + ")"
 }
+
+// usualRecovery is the interval at which the scheduler and the controller manager renew their Leases.
+const usualRecovery = 2 * time.Second
 
 // duration estimates how long a defragmentation takes, as ", about 2m". Other plans have steps of unknown length.
 func duration(p *remediate.Plan) string {
@@ -92,7 +135,7 @@ func duration(p *remediate.Plan) string {
 			return ""
 		}
 		if total += time.Duration(step.Stall); i < len(p.Steps)-1 {
-			total += time.Duration(p.Options.Settle)
+			total += max(time.Duration(p.Options.Settle), usualRecovery)
 		}
 	}
 	if total > time.Minute {
@@ -136,7 +179,7 @@ func describeCluster(state remediate.State) string {
 // detail returns the lead of a row below a step.
 func detail(label string) string { return fmt.Sprintf("     %-9s", label) }
 
-var endsWithCommand = lazyregexp.New(`^(?:(.*?(?::| run)) )??((?:kubectl|etcdctl|crictl|mv) .*|ktriage fix \S+(?: --.*)?|.* --endpoints=.*)$`)
+var endsWithCommand = lazyregexp.New(`^(?:(.*?(?::| run)) )??((?:kubectl|etcdctl|crictl|mv) .*|ktriage (?:fix|etcd) \S+(?: --.*)?|.* --endpoints=.*)$`)
 
 // sentences turns the clauses that a plan stores into sentences. Names and commands keep their spelling.
 func sentences(text string, leadsToCommand bool, state remediate.State) string {
@@ -155,7 +198,7 @@ func sentences(text string, leadsToCommand bool, state remediate.State) string {
 }
 
 // A full stop after a flag, a path or a command would be pasted with it.
-var endsInCode = lazyregexp.New(`(?:[ =](?:--|/)\S+|\bktriage (?:fix|doctor)\b[^,]*)$`)
+var endsInCode = lazyregexp.New(`(?:[ =](?:--|/)\S+|\bktriage (?:fix|etcd|doctor)\b[^,]*)$`)
 
 // pasteable wraps a text, but not a command with which it ends.
 func pasteable(s *layout.Screen, lead, text string, state remediate.State) {
