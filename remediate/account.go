@@ -87,7 +87,11 @@ func Result(p *Plan, rs []Record) string {
 		}
 	}
 	if p.Recipe == edit.Defragment && before > 0 && after > 0 {
-		return fmt.Sprintf("Defragmented %s, from %s to %s", checks.Count(members, "member"), checks.Bytes(int64(before)), checks.Bytes(int64(after)))
+		result := fmt.Sprintf("Defragmented %s, from %s to %s", checks.Count(members, "member"), checks.Bytes(int64(before)), checks.Bytes(int64(after)))
+		if p.Options.Compact && p.Steps[0].Action.Kind != Compact {
+			result += "; no history was old enough to compact"
+		}
+		return result
 	}
 	return fmt.Sprintf("%s has finished its %s", p.Recipe, checks.Count(len(p.Steps), "step"))
 }

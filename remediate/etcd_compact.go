@@ -72,16 +72,19 @@ func (p *planner) compactAtOnce() (isSettled bool, _ error) {
 		return false, nil
 	}
 	p.note("the API servers are set to compact etcd themselves, and no revision that is left is known to be older than %s", checks.Span(keep))
-	p.note("a run in %s can compact up to the current revision; --aggressive does so now, and makes every watch restart", checks.Span(keep))
+	p.noteLaterCompaction()
 	return true, nil
+}
+
+func (p *planner) noteLaterCompaction() {
+	p.note("a run in %s can compact up to the current revision; --aggressive does so now, and makes every watch restart", checks.Span(p.keep()))
 }
 
 // isCompactedByServers reports whether waiting for the current revision to age would be no faster than the API servers. They drop
 // a revision after one to two of their intervals.
 func (p *planner) isCompactedByServers(h etcd.History, turn etcd.Compactor) bool {
 	if interval, isKnown := p.compacts(); isKnown {
-		isNew := h.Compacted <= 0
-		hasStalled := (h.HasAge && h.SinceCompaction > p.keep()) || (turn.Written == 0 && !isNew)
+		hasStalled := h.HasAge && h.SinceCompaction > p.keep()
 		return 2*interval <= p.keep() && !hasStalled
 	}
 	isRecent := h.HasAge && h.SinceCompaction >= 0 && h.SinceCompaction <= p.keep()/2

@@ -50,7 +50,8 @@ func planDefrag(p *planner) error {
 		if isSettled, err := p.compactAtOnce(); err != nil {
 			return err
 		} else if !isSettled {
-			p.note("nothing is compacted, because none of the history is known to be older than %s; --aggressive compacts all of it", checks.Span(p.keep()))
+			p.note("nothing is compacted, because none of the history is known to be older than %s", checks.Span(p.keep()))
+			p.noteLaterCompaction()
 		}
 	} else if p.Options.Aggressive || p.keep() != time.Duration(edit.DefaultKeep) {
 		return refusef("add --compact", "--aggressive and --keep apply only to a compaction")
@@ -91,7 +92,11 @@ func planDefrag(p *planner) error {
 			return refusef("pass --quota-backend-bytes, or a --rule that does not use the quota, such as "+strconv.Quote("fragmentation >= 0.45"), "%s: cannot evaluate the rule: %w", m.Name, err)
 		}
 		if !yes {
-			p.note("%s is skipped by the rule: %s", m.Name, size)
+			if p.Options.Rule != "" {
+				p.note("%s is skipped by the rule: %s", m.Name, size)
+			} else {
+				p.note("%s is skipped, because only %s", m.Name, size)
+			}
 			isAnySkipped = true
 			continue
 		}
@@ -103,8 +108,11 @@ func planDefrag(p *planner) error {
 		chosen = append(chosen, m)
 	}
 	if isAnySkipped && len(chosen) == 0 && ruleText == edit.DefaultRule {
-		p.note("by default, a member needs 45%% of free pages in 100 MiB, or 16 MiB of free pages at 80%% of its quota; " +
+		p.note("by default, a member needs a database of 100 MiB that is 45%% free, or 16 MiB of free pages at 80%% of its quota; " +
 			"--compact also frees old revisions and smaller amounts")
+	}
+	if isAnySkipped && p.Options.Rule == "" && ruleText == ruleWithoutCompaction {
+		p.note("a member needs 10%% of free pages; --rule true selects every member")
 	}
 	return p.defragment(chosen, "the rule selects it: "+ruleText)
 }

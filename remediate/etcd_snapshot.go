@@ -67,7 +67,7 @@ func (p *planner) snapshot(why string) error {
 		}
 		p.noteOwnBackup()
 		if n := p.Options.Retain; n > 0 {
-			p.note("once it is verified, this cluster's older snapshots in that directory are deleted, except for the newest %d", n-1)
+			p.note("once it is verified, only this cluster's newest %d stay in that directory, including this one", n)
 		}
 		p.add(Step{
 			Action: Action{Kind: Snapshot, Target: target(m.Name), Args: args},

@@ -1,7 +1,6 @@
 package remediate
 
 import (
-	"cmp"
 	"strconv"
 	"time"
 
@@ -23,10 +22,7 @@ func (g *gate) halt() *checks.Check {
 		case h.On:
 			p.Warn(etcd.Cluster, "the ConfigMap kube-system/%s halts repairs", cluster.HaltName)
 		case (gap != nil || kubeGap != nil) && g.plan.Recipe == edit.SaveSnapshot:
-			cannotTell(p, etcd.Cluster, safety.Unknown{
-				Subject: "whether repairs are halted", Cause: cmp.Or(gap, kubeGap), Cost: safety.Recoverable,
-				Worst: "a snapshot changes no data",
-			})
+			p.Info(etcd.Cluster, "the halt switch cannot be read, and a snapshot changes no data")
 		case gap != nil:
 			p.Unknown(etcd.Cluster, gap)
 		case kubeGap != nil && g.plan.NeedsKubernetes():

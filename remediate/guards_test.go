@@ -594,7 +594,7 @@ func TestDatedRevisions(t *testing.T) {
 		change map[string]string
 		want   string
 	}{
-		{"nothing is known: it waits", nil, map[string]string{turn1: `{"header":{"cluster_id":7,"member_id":1}}`}, "1000"},
+		{"the API servers have not had their first turn", nil, map[string]string{turn1: `{"header":{"cluster_id":7,"member_id":1}}`}, ""},
 		{"what was seen is too young", []edit.Sight{ago(9*time.Minute, 980)}, nil, "1000"},
 		{"what was seen is old enough", []edit.Sight{ago(30*time.Minute, 940), ago(12*time.Minute, 980), ago(time.Minute, 999)}, nil, "980"},
 		{"what was seen is old: it does not wait for more", []edit.Sight{ago(12*time.Hour, 950)}, nil, "950"},

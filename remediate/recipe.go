@@ -133,6 +133,9 @@ func (r *Recipe) build(s *collectors.Snapshot, o Options, tool string, preview b
 		if errors.As(err, &gap) {
 			hint = gap.Remedy
 		}
+		if gap.TargetFailed() && hint == etcd.Remedy { // no certificate makes a member answer
+			hint = "no member answers at these endpoints; ktriage doctor shows why"
+		}
 		return nil, &Refusal{fmt.Errorf("the state of %s is not known: %w", map[bool]string{false: "etcd", true: "the cluster"}[r.Kube], err), hint}
 	}
 	// A replacement is for the cluster of this node's files, which cure-invariants compares with etcd.

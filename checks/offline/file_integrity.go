@@ -26,6 +26,7 @@ var fileIntegrity = &checks.Check{
 			Command: "{ktriage etcd status}",
 			Risk:    checks.ReadOnly,
 		},
+		{Title: "use another copy of the data: save a new snapshot if the members are healthy, or else check an older one", Risk: checks.Safe},
 	},
 	Run: eachFile(judgeIntegrity),
 }

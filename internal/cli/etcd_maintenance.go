@@ -55,9 +55,12 @@ func (a *app) etcdSnapshot() *cobra.Command {
 				return err
 			}
 		}
+		if unreliable := delivery.CheckBackupAnnouncement(a.Env); *announces && unreliable != nil {
+			a.warn(unreliable)
+		}
 		err := withFlags(cmd, nil)
 		if isDryRun, _ := cmd.Flags().GetBool("dry-run"); err != nil && *announces && !isDryRun {
-			for _, failure := range delivery.AnnounceFailedBackup(cmd.Context(), a.Env, &f.source.Kube, exitCodeOf(err)) {
+			for _, failure := range delivery.AnnounceFailedBackup(cmd.Context(), a.Env, &f.source.Kube, cmd.Flag("file").Value.String(), exitCodeOf(err)) {
 				a.warn(failure)
 			}
 		}

@@ -135,7 +135,7 @@ func (o *RecipeOptions) AddFlags(fs *pflag.FlagSet) {
 	fs.Var(&o.MaxStall, "max-stall", "refuse a step whose estimated pause is longer")
 	fs.Var(&o.Settle, "settle", "minimum pause between members; ktriage always waits until their clients have recovered")
 	fs.Var(&o.SettleLimit, "settle-timeout", "maximum wait for all members to be healthy after a step")
-	fs.Var(&o.RequireSnapshot, "require-snapshot", "refuse unless the state directory holds a snapshot of this cluster at most this old")
+	fs.Var(&o.RequireSnapshot, "require-snapshot", "refuse unless this machine has saved a snapshot of this cluster at most this old")
 	fs.Int64Var(&o.Quota, "quota-backend-bytes", o.Quota, "etcd's quota in `bytes`, for members that do not report it")
 	fs.BoolVar(&o.NoSnapshot, "no-snapshot", o.NoSnapshot, "save no snapshot first")
 	fs.BoolVar(&o.AllowSmall, SingleMemberFlag, o.AllowSmall, "proceed with fewer than three voting members; all clients pause")

@@ -83,6 +83,9 @@ func TestAFailedBackupIsAnnounced(t *testing.T) {
 	}))
 	defer receiver.Close()
 	p := newEtcdCluster(t, 1, 0).patient()
+	if _, stderr := p.mustRun(0, "etcd", "snapshot", "--announce", "--dry-run"); !strings.Contains(stderr, "KTRIAGE_WEBHOOK_URL is not set") {
+		t.Errorf("without a webhook, got %s", stderr)
+	}
 	p.webhook = receiver.URL
 	file := filepath.Join(p.home, "etcd.db")
 	p.mustRun(0, "etcd", "snapshot", file, "--announce", "--yes")
@@ -94,7 +97,7 @@ func TestAFailedBackupIsAnnounced(t *testing.T) {
 	if len(received) != 1 {
 		t.Fatalf("got %d messages, want 1", len(received))
 	}
-	if m := <-received; m.Kind != "ktriage.backup-failure" || m.ExitCode != cli.ExitRefused || !strings.Contains(m.Text, "backup failed") {
+	if m := <-received; m.Kind != "ktriage.backup-failure" || m.ExitCode != cli.ExitRefused || !strings.Contains(m.Text, "etcd.db` failed") {
 		t.Errorf("got %+v", m)
 	}
 }

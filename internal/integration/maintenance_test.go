@@ -65,6 +65,7 @@ func TestDoctorSaysWhetherASnapshotIsIntact(t *testing.T) {
 	p.mustRun(cli.ExitUsage, "etcd", "snapshot", "save", file)
 	p.mustRun(0, "etcd", "snapshot", file, "--yes")
 	isSnapshot(t, file)
+	p.mustRun(0, "etcd", "compact", "--aggressive", "--require-snapshot", "1h", "--dry-run")
 
 	code, out, _ := invoke("doctor", file)
 	var revision int64

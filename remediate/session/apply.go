@@ -11,6 +11,8 @@ import (
 
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/analysis/command"
+	"github.com/ktriage/ktriage/internal/atomicfile"
+	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/internal/model/safety"
 	"github.com/ktriage/ktriage/remediate"
 	writer "github.com/ktriage/ktriage/remediate/live"
@@ -127,6 +129,9 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	s.Changed, s.Result = remediate.Account(p, records), remediate.Result(p, records)
 	if err == nil {
 		err = s.addToSeries(ctx, p)
+	}
+	if err == nil && p.Recipe == edit.SaveSnapshot {
+		atomicfile.WriteFile(s.lastSnapshotNote(p.State), []byte(p.Options.File)) // without it, a later plan suggests another snapshot
 	}
 	s.leaveEvent(ctx, kube, p, s.Changed, err)
 	if h := new(remediate.Halt); errors.As(err, &h) && (h.Touched || h.Unsure) {

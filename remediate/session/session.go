@@ -129,7 +129,7 @@ func (s *Session) state(ctx context.Context, r *remediate.Recipe) (remediate.Sta
 
 // Plan makes a plan for the cluster's current state.
 func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Options) (*remediate.Plan, error) {
-	now, snapshots := s.Now().UTC(), filepath.Join(s.StateDir, "snapshots")
+	now, snapshots := s.Now().UTC(), s.snapshotDir()
 	needsFile := o.File != "" || r == &remediate.SaveSnapshot
 	if o.File == "" && (r == &remediate.SaveSnapshot || r == &remediate.NoSpace || r.ChangesMembership()) {
 		o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405Z")+".db")
@@ -166,7 +166,7 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 		if inDirectory {
 			o.File = filepath.Join(o.File, seriesName(st, now))
 		}
-		o.SnapshotAt = newestSnapshot(snapshots, st)
+		o.SnapshotAt = s.newestSnapshot(st)
 		o.DefragRate = s.defragRate(st.ClusterID)
 		seen := sights(s.StateDir, st.ClusterID, edit.Sight{At: s.Now().UTC(), Revision: remediate.LastRevision(snap, st)})
 		if r == &remediate.CompactHistory || o.Compact {

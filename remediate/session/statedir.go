@@ -50,10 +50,20 @@ func (s *Session) rememberDefragRate(cluster string, records []remediate.Record)
 	}
 }
 
-// newestSnapshot is when the last snapshot of a cluster in a directory was made; zero if there is none. One directory
+func (s *Session) snapshotDir() string { return filepath.Join(s.StateDir, "snapshots") }
+
+// lastSnapshotNote is the file that has the path of the last snapshot that an operator has saved of a cluster.
+func (s *Session) lastSnapshotNote(cluster remediate.State) string {
+	return filepath.Join(s.StateDir, "last-snapshot-"+cluster.ClusterID)
+}
+
+// newestSnapshot is when the last snapshot of a cluster was made that still exists; zero if there is none. One directory
 // serves all clusters of a workstation.
-func newestSnapshot(dir string, cluster remediate.State) (at time.Time) {
-	files, _ := filepath.Glob(filepath.Join(dir, "*.db"))
+func (s *Session) newestSnapshot(cluster remediate.State) (at time.Time) {
+	files, _ := filepath.Glob(filepath.Join(s.snapshotDir(), "*.db"))
+	if elsewhere, err := os.ReadFile(s.lastSnapshotNote(cluster)); err == nil {
+		files = append(files, string(elsewhere))
+	}
 	for _, f := range files {
 		if st, err := os.Stat(f); err == nil && st.ModTime().After(at) && isSnapshotOf(f, cluster) {
 			at = st.ModTime().UTC().Truncate(time.Second)

@@ -9,6 +9,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/capture"
+	"github.com/ktriage/ktriage/collectors/etcd"
 	"github.com/ktriage/ktriage/collectors/keyspace"
 	"github.com/ktriage/ktriage/internal/report/view/etcdview"
 	"github.com/ktriage/ktriage/internal/run"
@@ -52,7 +53,9 @@ func EtcdTop(ctx context.Context, env *run.Env, src run.Options, opts TopOptions
 func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Recorder, opts TopOptions, isRelayed bool) *etcdview.Top {
 	var why *collectors.Gap
 	if !opts.FromMetrics {
-		reader, gap := etcdview.WhomToRead(env.Collect(ctx, o, rec, etcdview.TopFacts...))
+		snap := env.Collect(ctx, o, rec, etcdview.TopFacts...)
+		access, _ := etcd.HowReached.One(snap) // the member list needs it
+		reader, gap := etcdview.WhomToRead(snap)
 		if gap == nil {
 			var u *keyspace.Usage
 			opts.Addr, opts.Window = reader.Addr, o.Window
@@ -61,8 +64,9 @@ func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Record
 			}
 		}
 		why = gap
-		if lacksCertificate := gap.Reason == collectors.Forbidden && gap.Scheme() == "etcd" && gap.Kind == ""; lacksCertificate && o.Meta == nil && !isRelayed {
+		if lacksCertificate := !access.Credentials && access.Origin == etcd.FromCluster; lacksCertificate && gap.Reason == collectors.Forbidden && gap.Scheme() == "etcd" && !isRelayed {
 			why = gap.With("read the keys on a control-plane node: ktriage etcd top --ssh")
+			why.Detail = "this machine has no client certificate for etcd"
 		}
 	}
 	return etcdview.NewStoreTop(env.Collect(ctx, o, rec, etcdview.StoreTopFacts...), o.Name, why)

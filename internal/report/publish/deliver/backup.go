@@ -1,6 +1,7 @@
 package deliver
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -10,11 +11,12 @@ import (
 
 // A BackupFailure is a run of ktriage etcd snapshot that has failed. It lacks the error, which may quote the cluster.
 type BackupFailure struct {
-	Key      string    `json:"key"`
-	At       time.Time `json:"at"`
-	Host     string    `json:"host"` // on which the command ran
-	Server   string    `json:"server,omitempty"`
-	ExitCode int       `json:"exitCode"`
+	Key         string    `json:"key"`
+	At          time.Time `json:"at"`
+	Host        string    `json:"host"` // on which the command ran
+	Server      string    `json:"server,omitempty"`
+	Destination string    `json:"destination,omitempty"` // as the command names it
+	ExitCode    int       `json:"exitCode"`
 }
 
 // A BackupPayload is what a webhook gets of it. The other fields are those of a [Payload].
@@ -32,7 +34,7 @@ func (f BackupFailure) Payload() BackupPayload {
 	if f.Server = serverAddress(f.Server); f.Server != "" {
 		server = quote(strings.TrimPrefix(f.Server, "https://"))
 	}
-	text := fmt.Sprintf("ktriage: the etcd backup%s failed on %s, with exit code %d. The output of its job has the reason.",
-		phrase.Prefixed(" of the cluster at ", server), quote(f.Host), f.ExitCode)
+	text := fmt.Sprintf("ktriage: the etcd backup%s to %s failed on %s, with exit code %d. The output of its job has the reason.",
+		phrase.Prefixed(" of the cluster at ", server), quote(cmp.Or(f.Destination, "the state directory")), quote(f.Host), f.ExitCode)
 	return BackupPayload{SchemaVersion: PayloadVersion, Kind: "ktriage.backup-failure", Text: text, Parse: "none", BackupFailure: f}
 }
