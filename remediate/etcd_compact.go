@@ -64,8 +64,9 @@ func (p *planner) compactAtOnce() (isSettled bool, _ error) {
 			fmt.Sprintf("history older than %s will be compacted; revision %d was current %s ago: %s", checks.Span(keep), rev, checks.Span(age), how))
 		return true, nil
 	}
-	if turn.Target > max(0, h.Compacted) {
-		p.compactTo(turn.Target, p.snap.At, keep, fmt.Sprintf("the API servers have chosen revision %d for their own last compaction", turn.Target))
+	if hasFailed := gap == nil && turn.Target > max(0, h.Compacted); hasFailed && keep <= time.Duration(edit.DefaultKeep) {
+		why := fmt.Sprintf("the API servers have chosen revision %d for their own last compaction, which has not happened", turn.Target)
+		p.compactTo(turn.Target, p.snap.At, time.Duration(minKeep), why)
 		return true, nil
 	}
 	if turnGap != nil || !p.isCompactedByServers(h, turn) {
@@ -84,7 +85,7 @@ func (p *planner) noteLaterCompaction() {
 // a revision after one to two of their intervals.
 func (p *planner) isCompactedByServers(h etcd.History, turn etcd.Compactor) bool {
 	if interval, isKnown := p.compacts(); isKnown {
-		hasStalled := h.HasAge && h.SinceCompaction > p.keep()
+		hasStalled := (h.HasAge && h.SinceCompaction > p.keep()) || (h.Compacted > 0 && turn.Target > h.Compacted)
 		return 2*interval <= p.keep() && !hasStalled
 	}
 	isRecent := h.HasAge && h.SinceCompaction >= 0 && h.SinceCompaction <= p.keep()/2

@@ -61,7 +61,7 @@ or inconsistent members), 3 a query failed, 64 usage error.`,
 					"see ktriage explain etcd-split-brain"), ExitCritical}
 			case doc.Status == checks.Critical:
 				return exitCode(ExitCritical)
-			case !doc.Whole():
+			case !doc.Whole(), doc.Status == checks.Unknown:
 				if !doc.Answered() {
 					return usererr.Hint(fmt.Errorf("no member of etcd answers"), "ktriage doctor checks what can be reached")
 				}

@@ -133,7 +133,7 @@ func (o *RecipeOptions) AddFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.Window, "window", o.Window, "when a step may begin, in UTC: `01:00-05:00`, or sat,sun 22:00-04:00")
 	fs.Var(&o.MinInterval, "min-interval", "skip members that were defragmented more recently")
 	fs.Var(&o.MaxStall, "max-stall", "refuse a step whose estimated pause is longer")
-	fs.Var(&o.Settle, "settle", "minimum pause between members; ktriage always waits until their clients have recovered")
+	fs.Var(&o.Settle, "settle", "minimum pause between members; beside Kubernetes, a defragmentation also waits for its clients to recover")
 	fs.Var(&o.SettleLimit, "settle-timeout", "maximum wait for all members to be healthy after a step")
 	fs.Var(&o.RequireSnapshot, "require-snapshot", "refuse unless this machine has saved a snapshot of this cluster at most this old")
 	fs.Int64Var(&o.Quota, "quota-backend-bytes", o.Quota, "etcd's quota in `bytes`, for members that do not report it")

@@ -32,7 +32,7 @@ func TestOldSnapshotsGoOnlyAfterAGoodNewOne(t *testing.T) {
 	for _, name := range others {
 		succeed(t, os.WriteFile(filepath.Join(dir, name), []byte("x"), 0o600))
 	}
-	age := 10 * time.Minute
+	age := 20 * time.Minute
 	p.now = func() time.Time { return time.Now().Add(-age) }
 	save := func(code int) (own []string) {
 		t.Helper()
@@ -64,9 +64,20 @@ func TestOldSnapshotsGoOnlyAfterAGoodNewOne(t *testing.T) {
 	if got := save(0); len(got) != 3 || got[0] != third[1] {
 		t.Errorf("the damaged snapshot has pushed out %s: %v", third[1], got)
 	}
+	_, err = p.client.Put(within(t), "/app/orders", "12")
+	succeed(t, err)
+	withData := save(0)
 	p.kill(p.members[0])
-	if got := save(cli.ExitRefused); len(got) != 3 {
+	if got := save(cli.ExitRefused); !slices.Equal(got, withData) {
 		t.Errorf("without a member, got %v", got)
+	}
+
+	succeed(t, os.RemoveAll(p.members[0].Dir))
+	p.start(p.members[0])
+	p.ready()
+	save(0)
+	if got := save(0); !slices.Contains(got, withData[len(withData)-1]) {
+		t.Errorf("the snapshots of an etcd that has started empty have replaced %v: %v", withData, got)
 	}
 }
 

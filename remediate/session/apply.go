@@ -127,8 +127,8 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 		s.rememberDefragRate(p.State.ClusterID, records)
 	}
 	s.Changed, s.Result = remediate.Account(p, records), remediate.Result(p, records)
-	if err == nil {
-		err = s.addToSeries(ctx, p)
+	if unfit := s.addToSeries(ctx, p, err == nil); unfit != nil {
+		err = errors.Join(err, unfit)
 	}
 	if err == nil && p.Recipe == edit.SaveSnapshot {
 		atomicfile.WriteFile(s.lastSnapshotNote(p.State), []byte(p.Options.File)) // without it, a later plan suggests another snapshot

@@ -56,6 +56,7 @@ func addToFragment(node *yaml.Node, change edit.Change) bool {
 	}
 	switch {
 	case change.Op == edit.Append:
+		leaf.HeadComment = "# add this to the existing items"
 		node.Kind, node.Content = yaml.SequenceNode, append(node.Content, leaf)
 	case change.Op == edit.Set && leaf.Kind == yaml.ScalarNode:
 		*node = *leaf

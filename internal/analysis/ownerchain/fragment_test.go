@@ -12,7 +12,7 @@ func TestAnEditBecomesYAMLOnlyIfAMergeDoesTheSame(t *testing.T) {
 		"spec:\n  containers:\n  - name: web\n    cpu: 250m\n    image: \"1.10\"\n  replicas: 2": {
 			set("spec.containers[name=web].cpu", "250m"), set("spec.containers[name=web].image", `"1.10"`), set("spec.replicas", "2"),
 		},
-		"tolerations:\n- key: gpu": {{Op: edit.Append, Name: "tolerations", Value: "{key: gpu}"}},
+		"tolerations:\n# add this to the existing items\n- key: gpu": {{Op: edit.Append, Name: "tolerations", Value: "{key: gpu}"}},
 	} {
 		if got := (Chain{Links: []Link{{}}}).YAML(&edit.Object{Changes: changes}); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)

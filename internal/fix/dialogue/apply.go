@@ -43,7 +43,7 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 		return proof.Result{}, err
 	}
 	runner := l.newRunner()
-	if confirmed, err := l.confirm(ctx, runner, record, slices.DeleteFunc(slices.Clone(preparations(p)), isMereLook)); !confirmed {
+	if confirmed, err := l.confirm(ctx, runner, record, neededBefore(p, repair)); !confirmed {
 		return proof.Result{}, err
 	}
 	unlock, err := l.Store.Lock(record.ID)
@@ -54,7 +54,16 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	return l.carryOut(ctx, runner, record, l.verificationView(p))
 }
 
-// isMereLook reports whether a step before a plan only shows what the diagnosis and the preview have read already.
+// neededBefore returns the preparations of a plan. The looks among them matter only if the operator has something to weigh.
+func neededBefore(p report.Problem, repair report.Repair) []report.Remedy {
+	needsWeighing := func(step report.Remedy) bool { return step.Decision || step.Unproven || step.Risk == checks.Dangerous }
+	if slices.ContainsFunc(repair.Planned(), needsWeighing) {
+		return preparations(p)
+	}
+	return slices.DeleteFunc(slices.Clone(preparations(p)), isMereLook)
+}
+
+// isMereLook reports whether a step only reads, and no other step depends on what it shows.
 func isMereLook(step report.Remedy) bool {
 	decides := step.Parts == nil || step.Parts.Decides || step.Parts.If != "" || step.Parts.Rerun
 	return step.Role == checks.Inspect && step.Risk == checks.ReadOnly && step.Command != "" && !decides

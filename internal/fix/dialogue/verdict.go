@@ -91,8 +91,12 @@ func addInterruption(s *layout.Screen, record *sequence.Record, stopped *sequenc
 
 // addNothingLeft ends a run that has fixed the last problem.
 func (l *Loop) addNothingLeft(s *layout.Screen) {
-	s.Row("Note", "No other problem was found.")
-	if l.latest.Totals.Unknown > 0 && l.latest.Status == checks.Unknown {
-		part.Row(s, "Next", answer.Line{Text: "Some checks could not run. To see which:", Command: l.doctorCommand()})
+	note := "No other problem was found."
+	switch {
+	case l.latest.Totals.Unknown > 0 && l.latest.Status == checks.Unknown:
+		note = "No other problem was found, but some checks could not run."
+	case l.isLastLook():
+		note = "No other problem was found. Latencies were not measured again."
 	}
+	s.Row("Note", note)
 }

@@ -42,6 +42,9 @@ func writeAnnotations(w io.Writer, r *report.Report) error {
 				line += ": " + x.Command
 			}
 			lines = append(lines, line)
+			if x.Parts != nil && x.Parts.SourceYAML != "" {
+				lines = append(lines, strings.Split(x.Parts.SourceYAML, "\n")...)
+			}
 			break
 		}
 		lines = append(lines, "rule: "+p.Doc)

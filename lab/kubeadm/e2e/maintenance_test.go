@@ -10,7 +10,7 @@ import (
 )
 
 // writeInBackground creates ConfigMaps until the file stop exists, and notes the name of each that the API server has acknowledged.
-const writeInBackground = `kubectl create namespace writes
+const writeInBackground = `kubectl create namespace writes; kubectl create configmap survivor --from-literal=state=intact
 	(set +e; n=0; until [ -e stop ]; do n=$((n+1)); kubectl -n writes create configmap w$n -o name >>acknowledged 2>>refused; sleep 0.5; done; touch stopped) </dev/null >/dev/null 2>&1 &`
 
 // lostWrites prints the names in a file that the cluster lacks.

@@ -149,6 +149,9 @@ func problem(b *bufio.Writer, p report.Problem) {
 			title = "Next: " + title
 		}
 		fmt.Fprintf(b, "\n%s\n", title)
+		if r.Parts != nil && r.Parts.SourceYAML != "" {
+			fence(b, "yaml", r.Parts.SourceYAML)
+		}
 		if r.Command != "" {
 			fence(b, "sh", r.Command)
 		}

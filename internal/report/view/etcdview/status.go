@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ktriage/ktriage/checks"
@@ -133,7 +134,8 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 	}
 	access, _ := etcd.HowReached.One(s)
 	wasNotGivenAccess := access.Origin == etcd.FromCluster && !access.Credentials
-	if d.FromMetrics = !m.Listed && wasNotGivenAccess && m.Why.Reason == collectors.Forbidden; !m.Listed && !d.FromMetrics {
+	d.FromMetrics = !m.Listed && wasNotGivenAccess && m.Why.Reason == collectors.Forbidden
+	if roster, _ := etcd.WhoIsWho.One(s); !m.Listed && !(d.FromMetrics && roster.Complete) { // the metrics name all members from 3.6
 		d.gap("etcd", "the member list", m.Why)
 	}
 	for _, x := range m.Members {
@@ -202,6 +204,9 @@ func (d *Status) member(s *collectors.Snapshot, x etcd.Member) Member {
 		out.By = "metrics"
 		if hist, gap := etcd.HistoryMetrics.Of(s, t); gap == nil {
 			out.Revision = ptr(hist.Revision)
+		}
+		if hGap == nil && !h.OK && !strings.HasPrefix(h.Reason, "ALARM") { // alarms have their own row
+			out.Errors = []string{cmp.Or(h.Reason, "its health check fails")}
 		}
 		if out.ID == "" && sv.ID != 0 {
 			out.ID = fmt.Sprintf("%x", sv.ID)

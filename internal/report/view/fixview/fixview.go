@@ -2,7 +2,6 @@
 package fixview
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,7 +81,10 @@ func Choices(s *layout.Screen, repairs []report.Repair, withCommands bool) {
 		for _, step := range repair.Steps {
 			of := lineOf(step)
 			line.Details = slices.Concat(line.Details, []string{of.Text}, of.Details)
-			line.YAML = cmp.Or(line.YAML, of.YAML)
+			if line.YAML != "" && of.YAML != "" {
+				line.YAML += "\n---\n"
+			}
+			line.YAML += of.YAML
 		}
 		switch {
 		case repair.Plan == nil:
