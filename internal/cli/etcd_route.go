@@ -67,6 +67,9 @@ func routeQuestion(route command.Route) string {
 // sameCommand returns the arguments of a recipe's command, without the flags of the connection and without credentials.
 func sameCommand(cmd *cobra.Command) command.Args {
 	args := command.Args{cmd.Parent().Name(), cmd.Name()}
+	if isApply := !cmd.Parent().HasParent(); isApply {
+		args = command.Args{cmd.Name()}.With(cmd.Flags().Args()...)
+	}
 	omitted := slices.Concat(inheritedKube, inheritedEtcd, inheritedOwn, []string{"etcd-password"})
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if !slices.Contains(omitted, flag.Name) {

@@ -112,12 +112,11 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &dialogue.Loop{
+	loop := &dialogue.Loop{
 		Console:     &a.Console,
 		Connection:  a.Connection,
 		Screen:      a.screen,
 		Diagnose:    a.diagnoseForPlan(),
-		Engine:      x.Engine(limits, a.configuredSource()),
 		Store:       store,
 		Cluster:     x.SelectedCluster,
 		Unlock:      x.Gate.Unlock,
@@ -128,7 +127,9 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 
 		ContinueUnverified: x.ContinueUnverified,
 		AllowUnproven:      x.AllowUnproven,
-	}, nil
+	}
+	loop.Engine = x.Engine(limits, a.configuredSource(), loop.AllowedRoute)
+	return loop, nil
 }
 
 // configuredSource returns the source that the configuration file and the environment select.

@@ -1,6 +1,7 @@
 package fix
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -187,7 +188,7 @@ func HintAtRoutes(noRoute *session.NoRoute, commandFor func(command.Route) strin
 		}
 		hints = append(hints, effect+"\n  "+commandFor(route))
 	}
-	return usererr.Hint(errors.New(noRoute.Error()), strings.Join(hints, "\n"))
+	return usererr.Hint(&session.NoRoute{Routes: noRoute.Routes}, strings.Join(hints, "\n"))
 }
 
 // PreviewRecipe shows the plan that a recipe would have had when a capture was taken.
@@ -257,10 +258,14 @@ func (x *Fixer) ApplyPlanFile(ctx context.Context, path string, resume bool) err
 	if len(p.Steps) > 0 && !x.DryRun {
 		return x.carryOut(ctx, s, p, resume)
 	}
-	if err := x.ShowPlan(p); err != nil || len(p.Steps) == 0 {
-		return err
+	if len(p.Steps) == 0 {
+		return x.ShowPlan(p)
 	}
-	return WithHint(s.Rehearse(ctx, p, resume))
+	obstacle := s.Rehearse(ctx, p, resume)
+	if errors.As(obstacle, new(*session.NoRoute)) { // the plan is shown on the route that works
+		return obstacle
+	}
+	return cmp.Or(x.ShowPlan(p), WithHint(obstacle))
 }
 
 func (x *Fixer) carryOut(ctx context.Context, s *session.Session, p *remediate.Plan, resume bool) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
@@ -30,7 +31,8 @@ type Limits struct {
 
 // Engine returns the engine of a plan. Each step gets a copy of the Fixer, so it runs as its own command would.
 // configured is the source that a command without connection flags would have.
-func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
+// allowed returns the routes that a recipe may take if this machine cannot reach etcd.
+func (x *Fixer) Engine(limits Limits, configured run.Options, allowed func() command.Route) sequence.Engine {
 	var changed time.Time
 	return func(ctx context.Context, call sequence.Call) (sequence.Result, error) {
 		defer x.EraseProgress()
@@ -56,6 +58,9 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 			x.Gate.Unlock()
 		}
 		err = step.applyAsStep(ctx, action, &x.Console)
+		if noRoute, ok := errors.AsType[*session.NoRoute](err); ok {
+			err = step.applyByOtherRoute(ctx, action, &x.Console, noRoute, allowed())
+		}
 		result := ResultOf(err)
 		if !call.DryRun && result != sequence.Unneeded {
 			changed = x.Now()
@@ -68,6 +73,31 @@ func (x *Fixer) Engine(limits Limits, configured run.Options) sequence.Engine {
 		}
 		return result, err
 	}
+}
+
+// applyByOtherRoute repeats a step that could not reach etcd. It prefers SSH, which brings a snapshot to this machine.
+func (x *Fixer) applyByOtherRoute(ctx context.Context, action edit.Action, plan *console.Console, noRoute *session.NoRoute, allowed command.Route) error {
+	var failure error = noRoute
+	for _, route := range slices.Backward(noRoute.Routes) {
+		switch {
+		case route.SSH && allowed.SSH:
+			relayed := x.Source
+			relayed.HostRoot = "" // the node has its own
+			hangUp, err := x.RelayEtcd(ctx, &relayed, run.SSHOptions{On: true, Hosts: allowed.Hosts})
+			if err != nil {
+				failure = fmt.Errorf("%w: %w", noRoute, err)
+				continue
+			}
+			defer hangUp()
+			x.Source = relayed
+		case route.Exec && allowed.Exec:
+			x.Source.Etcd.ViaExec = true
+		default:
+			continue
+		}
+		return x.applyAsStep(ctx, action, plan)
+	}
+	return failure
 }
 
 // applyAsStep is [Fixer.Apply] for a step of the plan that has a console. The notes of a brief step follow its result.

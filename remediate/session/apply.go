@@ -62,7 +62,7 @@ func (s *Session) Rehearse(ctx context.Context, p *remediate.Plan, resume bool) 
 	}
 	switch step, err := run.Rehearse(ctx); {
 	case err != nil:
-		return s.worded(err)
+		return s.withRoutes(p, s.worded(err))
 	case s.Brief:
 	case step == 0:
 		s.Note("dry run: no step is left, and nothing was changed")
@@ -95,7 +95,7 @@ func (s *Session) Apply(ctx context.Context, p *remediate.Plan, resume bool) err
 	// This finds out how etcd is reached. The state is checked again under the lock.
 	if s.source == nil {
 		if err := run.Admit(ctx); err != nil {
-			return err
+			return s.withRoutes(p, err)
 		}
 	}
 	kube := s.kubeWriter(p)

@@ -38,6 +38,24 @@ func (s *Session) lacksRoute(r *remediate.Recipe, snap *collectors.Snapshot) boo
 	return lacksCertificate || hasRunningPods(snap)
 }
 
+// withRoutes turns the refusal of a saved plan into a [NoRoute], if the last look lacked a route to etcd.
+func (s *Session) withRoutes(p *remediate.Plan, err error) error {
+	r, _ := remediate.Find(p.Recipe) // it was found before
+	if s.last == nil || !s.lacksRoute(r, s.last.Snapshot) {
+		return err
+	}
+	return &NoRoute{Routes: routesOfPlan(s.last.Snapshot, p), Cause: err}
+}
+
+// routesOfPlan is [otherRoutes] for a saved plan. Its snapshot can be taken only in the way that was planned.
+func routesOfPlan(snap *collectors.Snapshot, p *remediate.Plan) []command.Route {
+	i := slices.IndexFunc(p.Steps, func(step remediate.Step) bool { return step.Action.Kind == remediate.Snapshot })
+	if i >= 0 && p.Steps[i].Action.Args[remediate.ArgNodeFile] != "" {
+		return []command.Route{{Exec: true}}
+	}
+	return otherRoutes(snap, i >= 0)
+}
+
 // otherRoutes leaves out etcdctl if a snapshot must arrive on this machine, because upstream's image cannot copy one out.
 func otherRoutes(snap *collectors.Snapshot, needsFile bool) []command.Route {
 	if needsFile || !hasRunningPods(snap) {

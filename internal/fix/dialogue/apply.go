@@ -89,6 +89,9 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 	l.Console.ProgressNote("previewing the plan")
 	previews, err := runner.Preview(ctx, record)
 	l.Console.EraseProgress()
+	if slices.ContainsFunc(previews, func(p sequence.Preview) bool { return l.allowRouteToEtcd(ctx, p.Obstacle) }) {
+		return l.confirm(ctx, runner, record, first)
+	}
 	if err != nil {
 		return false, fmt.Errorf("the plan is refused, and nothing was changed: %w", err)
 	}

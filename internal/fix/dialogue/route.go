@@ -13,12 +13,30 @@ import (
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
+	recipes "github.com/ktriage/ktriage/remediate/session"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
+// AllowedRoute returns the routes of the command line, and those that the operator has allowed since.
+func (l *Loop) AllowedRoute() command.Route { return l.allowed.Join(l.View.Route()) }
+
+// allowRouteToEtcd asks for a route, if an error says that a recipe lacks one. It reports whether it has got one.
+func (l *Loop) allowRouteToEtcd(ctx context.Context, err error) bool {
+	noRoute, isUnreached := errors.AsType[*recipes.NoRoute](err)
+	if !isUnreached || !l.Interactive {
+		return false
+	}
+	for _, route := range slices.Backward(noRoute.Routes) { // SSH is the last, and can do the most
+		if !route.Beyond(l.AllowedRoute()).IsZero() && l.allowRoute(ctx, route, "") == nil {
+			return true
+		}
+	}
+	return false
+}
+
 // allowRoute asks for the routes of a plan that the operator has not allowed yet. whole is the command that has them all.
 func (l *Loop) allowRoute(ctx context.Context, needed command.Route, whole string) error {
-	missing := needed.Beyond(l.allowed.Join(l.View.Route()))
+	missing := needed.Beyond(l.AllowedRoute())
 	if missing.IsZero() {
 		return nil
 	}

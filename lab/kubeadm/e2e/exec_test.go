@@ -10,6 +10,13 @@ import (
 	"github.com/ktriage/ktriage/lab/kubeadm"
 )
 
+// raiseNoSpace runs on cp-1.
+const raiseNoSpace = etcdctl + `id=$(etcdctl endpoint status -w fields | sed -n 's/"MemberID" : //p')
+	cd /etc/kubernetes/pki/etcd
+	curl -fsS --noproxy '*' --cacert ca.crt --cert server.crt --key server.key \
+		https://127.0.0.1:2379/v3/maintenance/alarm -d '{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"'$id'"}'
+	etcdctl alarm list | grep NOSPACE`
+
 // testExec maintains etcd from the workstation, which has only an admin kubeconfig.
 // etcdctl, not ktriage, confirms each result.
 func testExec(t *testing.T, lab *kubeadm.Lab) {
@@ -46,12 +53,7 @@ func testExec(t *testing.T, lab *kubeadm.Lab) {
 		const leader = `etcdctl endpoint status -w fields | grep '"Leader"'`
 		led := onNode(t, leader)
 		revision := onNode(t, "etcdctl put /witness old -w json | jq .header.revision")
-		onNode(t, `etcdctl put /witness new
-			id=$(etcdctl endpoint status -w fields | sed -n 's/"MemberID" : //p')
-			cd /etc/kubernetes/pki/etcd
-			curl -fsS --noproxy '*' --cacert ca.crt --cert server.crt --key server.key \
-				https://127.0.0.1:2379/v3/maintenance/alarm -d '{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"'$id'"}'
-			etcdctl alarm list | grep NOSPACE`)
+		onNode(t, "etcdctl put /witness new\n"+raiseNoSpace)
 		defer onNode(t, "etcdctl alarm disarm") // for the tests that follow a failure
 
 		text := ktriage(t, 0, "the snapshot's hash is verified", "fix etcd-nospace --etcd-via=exec --yes --max-stall=10s --settle=0s")
