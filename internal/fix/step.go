@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
@@ -16,6 +15,7 @@ import (
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
+	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/session"
 )
@@ -65,39 +65,35 @@ func (x *Fixer) Engine(limits Limits, configured run.Options, allowed func() com
 		if !call.DryRun && result != sequence.Unneeded {
 			changed = x.Now()
 		}
-		if noRoute, ok := errors.AsType[*session.NoRoute](err); ok {
-			err = HintAtRoutes(noRoute, func(route command.Route) string {
-				call.Route = route
-				return x.Connection.Command(call.Args().String())
-			})
-		}
 		return result, err
 	}
 }
 
-// applyByOtherRoute repeats a step that could not reach etcd. It prefers SSH, which brings a snapshot to this machine.
+// applyByOtherRoute repeats a step that could not reach etcd. The choice depends only on what is allowed, so the step takes
+// the route of its preview. The operator is asked for exec only if SSH was declined or has failed.
 func (x *Fixer) applyByOtherRoute(ctx context.Context, action edit.Action, plan *console.Console, noRoute *session.NoRoute, allowed command.Route) error {
-	var failure error = noRoute
-	for _, route := range slices.Backward(noRoute.Routes) {
-		switch {
-		case route.SSH && allowed.SSH:
-			relayed := x.Source
-			relayed.HostRoot = "" // the node has its own
-			hangUp, err := x.RelayEtcd(ctx, &relayed, run.SSHOptions{On: true, Hosts: allowed.Hosts})
-			if err != nil {
-				failure = fmt.Errorf("%w: %w", noRoute, err)
-				continue
-			}
-			defer hangUp()
-			x.Source = relayed
-		case route.Exec && allowed.Exec:
-			x.Source.Etcd.ViaExec = true
-		default:
-			continue
-		}
-		return x.applyAsStep(ctx, action, plan)
+	var usable command.Route
+	for _, route := range noRoute.Routes {
+		usable = usable.Join(route)
 	}
-	return failure
+	switch {
+	case usable.Exec && allowed.Exec:
+		x.Source.Etcd.ViaExec = true
+	case usable.SSH && allowed.SSH:
+		x.Source.HostRoot = "" // the node has its own
+		hangUp, err := x.RelayEtcd(ctx, &x.Source, run.SSHOptions{On: true, Hosts: allowed.Hosts})
+		if err != nil {
+			return usererr.Hint(fmt.Errorf("%w: %w", noRoute, err), usererr.HintOf(err))
+		}
+		defer hangUp()
+	default:
+		return HintAtRoutes(noRoute, func(route command.Route) string {
+			call := x.step
+			call.Route = route
+			return x.Connection.Command(call.Args().String())
+		})
+	}
+	return x.applyAsStep(ctx, action, plan)
 }
 
 // applyAsStep is [Fixer.Apply] for a step of the plan that has a console. The notes of a brief step follow its result.

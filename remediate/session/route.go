@@ -47,13 +47,12 @@ func (s *Session) withRoutes(p *remediate.Plan, err error) error {
 	return &NoRoute{Routes: routesOfPlan(s.last.Snapshot, p), Cause: err}
 }
 
-// routesOfPlan is [otherRoutes] for a saved plan. Its snapshot can be taken only in the way that was planned.
+// routesOfPlan is [otherRoutes] for a saved plan. Its snapshot can be taken or deleted only in the way that was planned.
 func routesOfPlan(snap *collectors.Snapshot, p *remediate.Plan) []command.Route {
-	i := slices.IndexFunc(p.Steps, func(step remediate.Step) bool { return step.Action.Kind == remediate.Snapshot })
-	if i >= 0 && p.Steps[i].Action.Args[remediate.ArgNodeFile] != "" {
+	if slices.ContainsFunc(p.Steps, func(step remediate.Step) bool { return step.Action.Args[remediate.ArgNodeFile] != "" }) {
 		return []command.Route{{Exec: true}}
 	}
-	return otherRoutes(snap, i >= 0)
+	return otherRoutes(snap, slices.ContainsFunc(p.Steps, func(step remediate.Step) bool { return step.Action.Kind == remediate.Snapshot }))
 }
 
 // otherRoutes leaves out etcdctl if a snapshot must arrive on this machine, because upstream's image cannot copy one out.

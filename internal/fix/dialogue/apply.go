@@ -39,6 +39,7 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	if err := l.weighUnproven(repair); err != nil {
 		return proof.Result{}, err
 	}
+	l.preferSSH(record.Steps)
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
 		return proof.Result{}, err
 	}

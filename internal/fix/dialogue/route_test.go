@@ -87,3 +87,13 @@ func TestARecipeThatCannotReachEtcdAsksForARoute(t *testing.T) {
 		}
 	}
 }
+
+func TestMaintenanceNeedsNoExecIfSSHIsAllowed(t *testing.T) {
+	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("etcd-nospace --etcd-via exec")}, cure: "etcd-nospace"})
+	s := c.session(t, true, "y")
+	s.View.Node.SSH.On = true
+	s.Guide(t.Context())
+	if want := []string{"ktriage fix etcd-nospace"}; !slices.Equal(c.applied, want) {
+		t.Errorf("applied %q, want %q:\n%s", c.applied, want, s.output)
+	}
+}

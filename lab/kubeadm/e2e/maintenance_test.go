@@ -53,7 +53,7 @@ func TestMaintenance(t *testing.T) {
 	}
 	t.Run("full etcd", func(t *testing.T) {
 		must(t, lab.Nodes[0].Run(ctx, raiseNoSpace))
-		typed(t, desk, onTerminal("ktriage fix", "y", "y")+"; true", 0, "with ssh and sudo", "Allow that?", "FIXED", "/var/lib/ktriage/snapshots/")
+		typed(t, desk, onTerminal("ktriage fix --ssh", "y")+"; true", 0, "FIXED", "/var/lib/ktriage/snapshots/")
 		typed(t, desk, "ktriage doctor /var/lib/ktriage/snapshots/*.db; kubectl create configmap writable", 0, "NOSPACE")
 	})
 	t.Run("chart", func(t *testing.T) { testScheduledBackup(t, lab) })
