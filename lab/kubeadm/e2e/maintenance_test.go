@@ -92,7 +92,7 @@ func testTokenUser(t *testing.T, lab *kubeadm.Lab) {
 			t.Errorf("ktriage %s lacks a permission", command)
 		}
 	}
-	typed(t, lab.Workstation, asUser+"TERM=dumb timeout -s INT 8 ktriage top; true", 0, "queued items", "leader changes")
+	typed(t, lab.Workstation, asUser+"time ktriage top", 0, "queued items", "leader changes")
 }
 
 // testScheduledBackup runs the chart's job until it deletes a snapshot, and once so that it fails.
