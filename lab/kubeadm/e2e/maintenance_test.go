@@ -23,6 +23,7 @@ func TestMaintenance(t *testing.T) {
 	desk := lab.Workstation
 	t.Run("read-only user", func(t *testing.T) { testTokenUser(t, lab) })
 	must(t, desk.Run(ctx, writeInBackground))
+	must(t, desk.Await(ctx, "test -s acknowledged"))
 
 	t.Run("kubeconfig", func(t *testing.T) {
 		typed(t, desk, "ktriage etcd status || [ $? = 1 ]", 0, "from etcd's metrics") // a busy host causes warnings
