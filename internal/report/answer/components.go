@@ -26,7 +26,8 @@ type Component struct {
 	Figures string `json:"figures,omitempty"`
 }
 
-const stateOK = "ok"
+// StateOK is the state of a component whose instances all answer and pass their checks.
+const StateOK = "ok"
 
 // A duty is a function of a component, with the component's state if that fails or is impaired.
 type duty struct {
@@ -88,7 +89,7 @@ func components(r *report.Report) (rows []Component) {
 		case len(named[report.Responding]) > 0: // there may be others
 			row.Instances = fmt.Sprintf("%d up", len(named[report.Responding]))
 		}
-		if row.State == stateOK || (len(r.Problems) == 0 && row.Status != checks.Suppressed) {
+		if row.State == StateOK || (len(r.Problems) == 0 && row.Status != checks.Suppressed) {
 			row.Figures = figures(r, s.Component)
 		}
 		rows = append(rows, row)
@@ -178,7 +179,7 @@ func state(r *report.Report, s report.ComponentStatus, named map[report.Instance
 	case s.Component == collectors.Etcd && slices.ContainsFunc(r.Problems, isSlowInEtcd):
 		return "no fault found, but API requests wait for etcd", checks.OK
 	}
-	return stateOK, checks.OK
+	return StateOK, checks.OK
 }
 
 // hasAcceptedFault reports whether an accepted problem has a finding about a component itself.

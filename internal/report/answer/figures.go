@@ -39,7 +39,7 @@ func figures(r *report.Report, component collectors.Component) string {
 		addWorst(named("error ratio"), formatted("%s errors"))
 	case collectors.Etcd:
 		addWorst(named("fsync p99"), formatted("WAL fsync p99 %s"))
-		addWorst(named("db size"), formatted("%s"))
+		addWorst(named("db size"), formatted("database %s"))
 		isOld := func(v vitals.Vital) bool { return v.Basis == checks.OverLifetime }
 		addWorst(slices.DeleteFunc(named("leader changes"), isOld), counted("leader change", ""))
 	case collectors.Scheduler:

@@ -92,6 +92,9 @@ func components(s *layout.Screen, a answer.Answer) {
 	table := layout.Table{Prose: true}
 	for _, c := range a.Components {
 		row := []layout.Cell{{Text: c.Name}, {Text: c.Instances}, {Text: c.State, Tone: part.Tone(c.Status)}}
+		if c.Figures != "" && c.State != answer.StateOK { // a long state would push all rows' figures to the right
+			table.Rows, row = append(table.Rows, row), make([]layout.Cell, len(row))
+		}
 		if c.Figures != "" {
 			row = append(row, layout.Cell{Text: c.Figures})
 		}
