@@ -52,6 +52,13 @@ type Access struct {
 	CA     []collectors.Cert `json:"ca"`     // what it is told to trust
 }
 
+// LacksCertificate reports whether a request to etcd failed only because the run was given no access, and found no client
+// certificate. That is usual on a workstation.
+func (a Access) LacksCertificate(why *collectors.Gap) bool {
+	hasNoAccess := a.Origin == FromCluster && !a.Credentials && a.User == ""
+	return hasNoAccess && why != nil && why.Reason == collectors.Forbidden && why.Scheme() == "etcd"
+}
+
 // HowReached tells which endpoints and credentials the run has for etcd. The
 // command lines of etcd's pods, and of the API servers where etcd runs outside
 // the cluster, are hints where to look.

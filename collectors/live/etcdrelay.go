@@ -15,7 +15,6 @@ import (
 
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
-	"github.com/ktriage/ktriage/collectors/redact"
 	"github.com/ktriage/ktriage/internal/live/etcdauth"
 	"github.com/ktriage/ktriage/internal/live/relay"
 )
@@ -146,7 +145,7 @@ func (s *Source) EtcdDial() func(ctx context.Context, address string) (net.Conn,
 		}
 		conn, err := node.Dial(ctx, member)
 		if err != nil {
-			return nil, fmt.Errorf("through %s: %s", node.Host, redact.Quote(err.Error()))
+			return nil, fmt.Errorf("through %s: %s", node.Host, quote(err.Error()))
 		}
 		return conn, nil
 	}

@@ -39,29 +39,20 @@ func (a *app) onEtcd(cmd *cobra.Command, f *sourceFlags, work func() error) erro
 	if !isUnreached {
 		return err
 	}
-	if isUnattended, _ := cmd.Flags().GetBool("yes"); a.isInteractive() && !isUnattended {
-		a.Note("%v", noRoute)
-		for _, route := range noRoute.Routes {
-			if !a.Ask(cmd.Context(), routeQuestion(route)) {
-				continue
-			}
-			if err := cmd.Flags().Parse(route.Flags()); err != nil {
-				return err
-			}
-			a.connect(cmd)
-			return a.onEtcd(cmd, f, work)
-		}
-	}
-	return fix.HintAtRoutes(noRoute, func(route command.Route) string {
+	isUnattended, _ := cmd.Flags().GetBool("yes")
+	routes := fix.RouteChooser{Env: a.Env, MayAsk: a.isInteractive() && !isUnattended}
+	route, hangUp, err := routes.Open(cmd.Context(), &f.Options, noRoute, func(route command.Route) string {
 		return a.Connection.Command(sameCommand(cmd).With(route.Flags()...).String())
 	})
-}
-
-func routeQuestion(route command.Route) string {
-	if route.Exec {
-		return "Run etcdctl in etcd's pods instead (--etcd-via exec)?"
+	if err != nil {
+		return err
 	}
-	return "Log in to a control-plane node with ssh and sudo instead (--ssh)?"
+	defer hangUp()
+	if err := cmd.Flags().Parse(route.Flags()); err != nil { // for the commands that the work prints
+		return err
+	}
+	a.connect(cmd)
+	return work()
 }
 
 // sameCommand returns the arguments of a recipe's command, without the flags of the connection and without credentials.

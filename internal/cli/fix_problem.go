@@ -128,7 +128,7 @@ func (a *app) newLoop(x *fix.Fixer, limits fix.Limits) (*dialogue.Loop, error) {
 		ContinueUnverified: x.ContinueUnverified,
 		AllowUnproven:      x.AllowUnproven,
 	}
-	loop.Engine = x.Engine(limits, a.configuredSource(), loop.AllowedRoute)
+	loop.Engine = x.Engine(limits, a.configuredSource(), &fix.RouteChooser{Env: x.Env, MayAsk: loop.Interactive, Allowed: loop.AllowedRoute})
 	return loop, nil
 }
 

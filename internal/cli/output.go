@@ -58,7 +58,7 @@ func (f *outputFlags) check() error {
 }
 
 func (f *outputFlags) options(a *app) render.Options {
-	on := f.color == "always" || f.color == "auto" && a.StdoutTTY && a.Getenv("NO_COLOR") == "" && a.Getenv("TERM") != "dumb"
+	on := f.color == "always" || (f.color == "auto" && a.HasColor())
 	width, height := screenSize(a.Stdout)
 	return render.Options{Color: on, Width: width, Height: height, Advice: f.advice, Full: f.full, Verbose: f.verbose}
 }

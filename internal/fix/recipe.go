@@ -178,19 +178,6 @@ func (x *Fixer) PlanRecipe(ctx context.Context, request *edit.Recipe) (*session.
 	return nil, nil, WithHint(err)
 }
 
-// HintAtRoutes returns the error of a recipe that needs another route, with the command that takes each one.
-func HintAtRoutes(noRoute *session.NoRoute, commandFor func(command.Route) string) error {
-	var hints []string
-	for _, route := range noRoute.Routes {
-		effect := "this logs in to a control-plane node with ssh and sudo, and uses its certificate:"
-		if route.Exec {
-			effect = "this runs etcdctl in etcd's pods instead, and needs no certificate:"
-		}
-		hints = append(hints, effect+"\n  "+commandFor(route))
-	}
-	return usererr.Hint(&session.NoRoute{Routes: noRoute.Routes}, strings.Join(hints, "\n"))
-}
-
 // PreviewRecipe shows the plan that a recipe would have had when a capture was taken.
 func (x *Fixer) PreviewRecipe(ctx context.Context, request *edit.Recipe) error {
 	r, err := findRecipe(request)

@@ -15,7 +15,6 @@ import (
 	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/run"
 	"github.com/ktriage/ktriage/internal/ui/console"
-	"github.com/ktriage/ktriage/internal/ui/usererr"
 	"github.com/ktriage/ktriage/remediate"
 	"github.com/ktriage/ktriage/remediate/session"
 )
@@ -31,8 +30,8 @@ type Limits struct {
 
 // Engine returns the engine of a plan. Each step gets a copy of the Fixer, so it runs as its own command would.
 // configured is the source that a command without connection flags would have.
-// allowed returns the routes that a recipe may take if this machine cannot reach etcd.
-func (x *Fixer) Engine(limits Limits, configured run.Options, allowed func() command.Route) sequence.Engine {
+// routes chooses for a recipe that has no route, if this machine cannot reach etcd.
+func (x *Fixer) Engine(limits Limits, configured run.Options, routes *RouteChooser) sequence.Engine {
 	var changed time.Time
 	return func(ctx context.Context, call sequence.Call) (sequence.Result, error) {
 		defer x.EraseProgress()
@@ -57,10 +56,7 @@ func (x *Fixer) Engine(limits Limits, configured run.Options, allowed func() com
 			step.reach(a.Access)
 			x.Gate.Unlock()
 		}
-		err = step.applyAsStep(ctx, action, &x.Console)
-		if noRoute, ok := errors.AsType[*session.NoRoute](err); ok {
-			err = step.applyByOtherRoute(ctx, action, &x.Console, noRoute, allowed())
-		}
+		err = step.applyByRoute(ctx, action, &x.Console, routes)
 		result := ResultOf(err)
 		if !call.DryRun && result != sequence.Unneeded {
 			changed = x.Now()
@@ -69,40 +65,48 @@ func (x *Fixer) Engine(limits Limits, configured run.Options, allowed func() com
 	}
 }
 
-// applyByOtherRoute repeats a step that could not reach etcd. The choice depends only on what is allowed, so the step takes
-// the route of its preview. The operator is asked for exec only if SSH was declined or has failed.
-func (x *Fixer) applyByOtherRoute(ctx context.Context, action edit.Action, plan *console.Console, noRoute *session.NoRoute, allowed command.Route) error {
-	var usable command.Route
-	for _, route := range noRoute.Routes {
-		usable = usable.Join(route)
-	}
-	switch {
-	case usable.Exec && allowed.Exec:
-		x.Source.Etcd.ViaExec = true
-	case usable.SSH && allowed.SSH:
-		x.Source.HostRoot = "" // the node has its own
-		hangUp, err := x.RelayEtcd(ctx, &x.Source, run.SSHOptions{On: true, Hosts: allowed.Hosts})
+// applyByRoute applies a step by its own route. If it has none and cannot reach etcd, it is repeated by another.
+func (x *Fixer) applyByRoute(ctx context.Context, action edit.Action, plan *console.Console, routes *RouteChooser) error {
+	route := x.step.Route
+	if route.SSH && isRelayed(action) {
+		hangUp, err := takeRoute(ctx, x.Env, &x.Source, route)
 		if err != nil {
-			return usererr.Hint(fmt.Errorf("%w: %w", noRoute, err), usererr.HintOf(err))
+			return err
 		}
 		defer hangUp()
-	default:
-		return HintAtRoutes(noRoute, func(route command.Route) string {
-			call := x.step
-			call.Route = route
-			return x.Connection.Command(call.Args().String())
-		})
+		return x.applyAsStep(ctx, action, nil, plan)
 	}
-	return x.applyAsStep(ctx, action, plan)
+	err := x.applyAsStep(ctx, action, route.Hosts, plan)
+	noRoute, isUnreached := errors.AsType[*session.NoRoute](err)
+	if !isUnreached {
+		return err
+	}
+	_, hangUp, err := routes.Open(ctx, &x.Source, noRoute, func(other command.Route) string {
+		call := x.step
+		call.Route = other
+		return x.Connection.Command(call.Args().String())
+	})
+	if err != nil {
+		return err
+	}
+	defer hangUp()
+	return x.applyAsStep(ctx, action, nil, plan)
+}
+
+// isRelayed reports whether an action runs on this machine, and uses the host of --ssh only as a way to etcd.
+func isRelayed(action edit.Action) bool {
+	_, isResumed := action.(*edit.Resumption)
+	recipe, isRecipe := action.(*edit.Recipe)
+	return isResumed || (isRecipe && recipe.ID != edit.ReplaceMember)
 }
 
 // applyAsStep is [Fixer.Apply] for a step of the plan that has a console. The notes of a brief step follow its result.
-func (x *Fixer) applyAsStep(ctx context.Context, action edit.Action, plan *console.Console) error {
+func (x *Fixer) applyAsStep(ctx context.Context, action edit.Action, hosts []string, plan *console.Console) error {
 	if !x.Brief {
-		return x.Apply(ctx, action, x.step.Route.Hosts)
+		return x.Apply(ctx, action, hosts)
 	}
 	progress := follow(&x.Console, plan)
-	err := x.Apply(ctx, action, x.step.Route.Hosts)
+	err := x.Apply(ctx, action, hosts)
 	switch notes := progress.kept(); {
 	case notes == "":
 	case err != nil:

@@ -238,8 +238,8 @@ func TestAdviceFollowsTheEvidence(t *testing.T) {
 	}
 }
 
-// problem returns the text of the problem that the scene is about, by default the first.
-func (s scene) problem(t *testing.T) string {
+// collect returns the facts of the scene, and its checks.
+func (s scene) collect(t *testing.T) (*collectors.Snapshot, []*checks.Check) {
 	var archives []*txtar.Archive
 	for _, name := range s.cases {
 		a, err := txtar.ParseFile(filepath.Join("../../checks", name+".txtar"))
@@ -257,8 +257,12 @@ func (s scene) problem(t *testing.T) string {
 	}
 	now, window := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), 10*time.Second // as the cases assume
 	source := capture.NewScript(now, window, archives...)
-	snap := collectors.Collect(t.Context(), source, now, window, collectors.Options{},
-		append(checks.Facts(cs), report.Facts...)...).Snapshot
+	return collectors.Collect(t.Context(), source, now, window, collectors.Options{}, append(checks.Facts(cs), report.Facts...)...).Snapshot, cs
+}
+
+// problem returns the text of the problem that the scene is about, by default the first.
+func (s scene) problem(t *testing.T) string {
+	snap, cs := s.collect(t)
 	r := judge.Judge{}.Sample(judge.Result{Snapshot: snap, Findings: checks.Run(snap, cs)})
 	for _, p := range report.New(report.Run{Snapshot: snap, Checks: cs, Findings: r.Findings, Diagnosis: r.Diagnosis}).Problems {
 		if s.about == "" || p.Check == s.about {

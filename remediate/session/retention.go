@@ -19,7 +19,7 @@ import (
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
-// seriesTime is the end of the name of a snapshot in a directory. Such names sort by time.
+// seriesTime is the end of the name that ktriage gives a snapshot. Such names sort by time.
 const seriesTime = "20060102T150405Z.db"
 
 // seriesPrefix begins the names of one cluster's snapshots. etcd's cluster ID is not enough: clusters that were built alike

@@ -12,7 +12,7 @@ import (
 
 // NoRoute is the error of a plan that could not reach etcd directly, although another route may.
 type NoRoute struct {
-	Routes []command.Route // those that may be able to run the recipe
+	Routes []command.Route // those that may be able to run the recipe, the best first
 	Cause  error
 }
 
@@ -33,9 +33,7 @@ func (s *Session) lacksRoute(r *remediate.Recipe, snap *collectors.Snapshot) boo
 	if wasChosenByUser || members.Listed {
 		return false
 	}
-	why := cmp.Or(gap, members.Why)
-	lacksCertificate := !access.Credentials && why != nil && why.Reason == collectors.Forbidden && why.Scheme() == "etcd"
-	return lacksCertificate || hasRunningPods(snap)
+	return access.LacksCertificate(cmp.Or(gap, members.Why)) || hasRunningPods(snap)
 }
 
 // withRoutes turns the refusal of a saved plan into a [NoRoute], if the last look lacked a route to etcd.
@@ -55,12 +53,13 @@ func routesOfPlan(snap *collectors.Snapshot, p *remediate.Plan) []command.Route 
 	return otherRoutes(snap, slices.ContainsFunc(p.Steps, func(step remediate.Step) bool { return step.Action.Kind == remediate.Snapshot }))
 }
 
-// otherRoutes leaves out etcdctl if a snapshot must arrive on this machine, because upstream's image cannot copy one out.
+// otherRoutes has SSH first, because it is several times faster than etcdctl and brings snapshots to this machine.
+// It leaves out etcdctl if a snapshot must arrive here, because upstream's image cannot copy one out.
 func otherRoutes(snap *collectors.Snapshot, needsFile bool) []command.Route {
 	if needsFile || !hasRunningPods(snap) {
 		return []command.Route{{SSH: true}}
 	}
-	return []command.Route{{Exec: true}, {SSH: true}}
+	return []command.Route{{SSH: true}, {Exec: true}}
 }
 
 func hasRunningPods(snap *collectors.Snapshot) bool {

@@ -132,7 +132,7 @@ func (s *Session) Plan(ctx context.Context, r *remediate.Recipe, o remediate.Opt
 	now, snapshots := s.Now().UTC(), s.snapshotDir()
 	needsFile := o.File != "" || r == &remediate.SaveSnapshot
 	if o.File == "" && (r == &remediate.SaveSnapshot || r == &remediate.NoSpace || r.ChangesMembership()) {
-		o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405Z")+".db")
+		o.File = filepath.Join(snapshots, "etcd-"+now.Format(seriesTime))
 		if _, err := os.Lstat(o.File); err == nil { // commands that are pasted together run within a second
 			o.File = filepath.Join(snapshots, "etcd-"+now.Format("20060102T150405.000Z")+".db")
 		}

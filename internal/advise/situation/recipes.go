@@ -7,6 +7,7 @@ import (
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/collectors/etcd"
+	"github.com/ktriage/ktriage/collectors/host"
 	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/edit"
 	"github.com/ktriage/ktriage/remediate"
@@ -55,13 +56,34 @@ func etcdOutOfReach(s *collectors.Snapshot) bool {
 	return gap != nil && gap.Reason != collectors.NotAsked && !etcdAnswered(s)
 }
 
-var viaExec = []string{"--etcd-via", "exec"}
-
-// needsExec reports whether a call connects to etcd, which this run could reach only through its pods.
-func (x Situation) needsExec(c command.Call) bool {
+// routeToEtcd returns the route for a call that connects to etcd, if this run could not do so itself. It is SSH if the run has
+// used that, and otherwise etcd's pods. The call's own route, or flags that select an etcd, leave no choice.
+func (x Situation) routeToEtcd(c command.Call) command.Route {
 	at := x.At
-	routed := len(at.Connection.Etcd) > 0 || at.Known[etcd.StoreMark] != "" ||
+	selectsEtcd := len(at.Connection.Etcd) > 0 || at.Known[etcd.StoreMark] != "" ||
 		slices.ContainsFunc(at.Connection.Own, func(f command.Flag) bool { return f.Name == "etcd-store" })
-	return c.NeedsEtcd() && !c.Is("etcd", "perf") && !c.Has("file") && !c.Has("etcd-via") &&
-		!routed && at.Etcd != "" && !at.OnNode && etcdOutOfReach(x.Snapshot)
+	hasRoute := !command.Args(c).Route().IsZero() || c.NeedsNode()
+	if !c.NeedsEtcd() || c.Is("etcd", "perf") || hasRoute || selectsEtcd || at.OnNode || !etcdOutOfReach(x.Snapshot) {
+		return command.Route{}
+	}
+	if login := x.loginBesideEtcd(); login != "" {
+		return command.OverSSH(login)
+	}
+	return command.Route{Exec: at.Etcd != "" && !c.Has("file")}
+}
+
+// loginBesideEtcd returns the destination of a node that this run has logged in to, and from which etcd has answered.
+// The node of the finding comes last, because it may be slow or about to be removed.
+func (x Situation) loginBesideEtcd() (login string) {
+	for _, view := range x.NodeViews {
+		node, _ := host.Nodes.One(view)
+		if !etcdAnswered(view) || !command.Usable(x.Logins[node.Name]) {
+			continue
+		}
+		login = x.Logins[node.Name]
+		if node.Name != x.At.Value("node") {
+			break
+		}
+	}
+	return login
 }

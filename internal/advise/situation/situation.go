@@ -20,8 +20,8 @@
 // A step that loses data (restore, remove-member, rebuild-member) also needs evidence that nothing gentler works. members.go
 // gives each member its state, and [recovery.ReviewLoss] decides. Without that evidence, the step that gets it takes its place.
 //
-// A recipe is suggested only if its planner and guards accept what the diagnosis collected. Its command gets --etcd-via
-// exec, --allow-single-member or --allow-down where needed. Encryption settings, keys, issuers and CAs are added to
+// A recipe is suggested only if its planner and guards accept what the diagnosis collected. Its command gets --ssh,
+// --etcd-via exec, --allow-single-member or --allow-down where needed. Encryption settings, keys, issuers and CAs are added to
 // replicas that lack them, never dropped.
 package situation
 
@@ -116,7 +116,7 @@ func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
 	if !s.Place.OnNode() && command.Usable(x.Access) && slices.ContainsFunc(s.Line.Calls, needsAccess) {
 		r.On = x.Access
 	}
-	savesThroughExec := func(c command.Call) bool { return c.Recipe() == edit.SaveSnapshot && x.needsExec(c) }
+	savesThroughExec := func(c command.Call) bool { return c.Recipe() == edit.SaveSnapshot && x.routeToEtcd(c).Exec }
 	if !s.Place.OnNode() && r.On == "" && slices.ContainsFunc(s.Line.Calls, savesThroughExec) { // etcd's image may not let it out
 		r.Where = effect.ControlPlaneNode
 		s.Place.Kind = r.Where
@@ -124,10 +124,10 @@ func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
 	at, onNode := x.At, s.Place.OnNode() || r.On != ""
 	at.Flags = func(c command.Call) []string {
 		_, f := x.forecast(s.Line)
-		if !onNode && x.needsExec(c) {
-			return slices.Concat(f.Flags, viaExec)
+		if onNode {
+			return f.Flags
 		}
-		return f.Flags
+		return slices.Concat(f.Flags, x.routeToEtcd(c).Flags())
 	}
 	return advice.Build(at, r)
 }

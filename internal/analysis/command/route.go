@@ -52,6 +52,9 @@ func (r Route) Flags() (flags Args) {
 // IsZero reports whether the route uses nothing but the API.
 func (r Route) IsZero() bool { return !r.SSH && !r.Exec }
 
+// Overlaps reports whether both routes use SSH, to whichever hosts, or both use exec.
+func (r Route) Overlaps(other Route) bool { return (r.SSH && other.SSH) || (r.Exec && other.Exec) }
+
 // Join returns a route that covers both.
 func (r Route) Join(other Route) Route {
 	joined := Route{SSH: r.SSH || other.SSH, Exec: r.Exec || other.Exec}

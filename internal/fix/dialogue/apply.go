@@ -39,7 +39,6 @@ func (l *Loop) applyRepair(ctx context.Context, p report.Problem, repair report.
 	if err := l.weighUnproven(repair); err != nil {
 		return proof.Result{}, err
 	}
-	l.preferSSH(record.Steps)
 	if err := l.allowRoute(ctx, record.Route(), repair.Plan.Command); err != nil {
 		return proof.Result{}, err
 	}
@@ -90,9 +89,6 @@ func (l *Loop) confirm(ctx context.Context, runner *sequence.Runner, record *seq
 	l.Console.ProgressNote("previewing the plan")
 	previews, err := runner.Preview(ctx, record)
 	l.Console.EraseProgress()
-	if slices.ContainsFunc(previews, func(p sequence.Preview) bool { return l.allowRouteToEtcd(ctx, p.Obstacle) }) {
-		return l.confirm(ctx, runner, record, first)
-	}
 	if err != nil {
 		return false, fmt.Errorf("the plan is refused, and nothing was changed: %w", err)
 	}

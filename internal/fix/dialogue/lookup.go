@@ -98,7 +98,7 @@ func (l *Loop) confirmStored(ctx context.Context, p report.Problem, id string) (
 	before := l.Stored.Report
 	x := proof.Of(before, p)
 	view := watchingView(l.verificationView(p), x)
-	view.Node.SSH.On = view.Node.SSH.On && x.ConcernsNodes(p)
+	view.Node.SSH.On = view.Node.SSH.On && (x.ConcernsNodes(p) || routeOf(p).SSH)
 	view.Node.SSH.Revisit = before.Viewpoints // together, and not one group after another as the diagnosis has found them
 	if view.Checks = x.ChecksBefore(view.Checks, p); !x.NeedsWindow {
 		view = glanceView(view)

@@ -9,46 +9,15 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/collectors"
 	"github.com/ktriage/ktriage/internal/analysis/command"
-	"github.com/ktriage/ktriage/internal/edit"
-	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/parse/phrase"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/usererr"
-	recipes "github.com/ktriage/ktriage/remediate/session"
 	"github.com/ktriage/ktriage/remediate/txn"
 )
 
 // AllowedRoute returns the routes of the command line, and those that the operator has allowed since.
 func (l *Loop) AllowedRoute() command.Route { return l.allowed.Join(l.View.Route()) }
-
-// preferSSH takes exec out of the steps that maintain etcd, if the operator has allowed only SSH, and to any node.
-// Such a step then goes through a node, which also brings its snapshot to this machine.
-func (l *Loop) preferSSH(steps []sequence.Step) {
-	if allowed := l.AllowedRoute(); allowed.Exec || !allowed.SSH || len(allowed.Hosts) > 0 {
-		return
-	}
-	maintenance := []edit.RecipeID{edit.EndNoSpace, edit.Defragment, edit.Compact}
-	for i, step := range steps {
-		if recipe, ok := step.Fix.Action.(*edit.Recipe); ok && slices.Contains(maintenance, recipe.ID) {
-			steps[i].Fix.Route.Exec = false
-		}
-	}
-}
-
-// allowRouteToEtcd asks for a route, if an error says that a recipe lacks one. It reports whether it has got one.
-func (l *Loop) allowRouteToEtcd(ctx context.Context, err error) bool {
-	noRoute, isUnreached := errors.AsType[*recipes.NoRoute](err)
-	if !isUnreached || !l.Interactive {
-		return false
-	}
-	for _, route := range slices.Backward(noRoute.Routes) { // SSH is the last, and can do the most
-		if !route.Beyond(l.AllowedRoute()).IsZero() && l.allowRoute(ctx, route, "") == nil {
-			return true
-		}
-	}
-	return false
-}
 
 // allowRoute asks for the routes of a plan that the operator has not allowed yet. whole is the command that has them all.
 func (l *Loop) allowRoute(ctx context.Context, needed command.Route, whole string) error {

@@ -6,12 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ktriage/ktriage/internal/analysis/command"
-	"github.com/ktriage/ktriage/internal/fix/sequence"
 	"github.com/ktriage/ktriage/internal/report"
 	"github.com/ktriage/ktriage/internal/report/proof"
 	"github.com/ktriage/ktriage/internal/run"
-	recipes "github.com/ktriage/ktriage/remediate/session"
 )
 
 func TestNodesBehindALoadBalancerAreFoundFromOneOfThem(t *testing.T) {
@@ -61,39 +58,5 @@ func TestAFirstLookAtASlowClusterIsCutShortAndNotUsed(t *testing.T) {
 	}
 	if want := []time.Duration{glanceLimit, time.Minute}; !slices.Equal(limits, want) {
 		t.Errorf("the diagnoses had the limits %s, want %s", limits, want)
-	}
-}
-
-func TestARecipeThatCannotReachEtcdAsksForARoute(t *testing.T) {
-	for name, tt := range map[string]struct {
-		answers []string
-		want    command.Route
-	}{
-		"ssh":     {[]string{"y", "y"}, command.Route{SSH: true}},
-		"exec":    {[]string{"n", "y", "y"}, command.Route{Exec: true}},
-		"neither": {[]string{"n", "n", "n"}, command.Route{}},
-	} {
-		c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("etcd-nospace")}, cure: "etcd-nospace"})
-		s := c.session(t, true, tt.answers...)
-		s.Engine = func(ctx context.Context, call sequence.Call) (sequence.Result, error) {
-			if s.AllowedRoute().IsZero() {
-				return sequence.Refused, &recipes.NoRoute{Routes: []command.Route{{Exec: true}, {SSH: true}}}
-			}
-			return c.engine(ctx, call)
-		}
-		s.Guide(t.Context())
-		if got := s.AllowedRoute(); got.SSH != tt.want.SSH || got.Exec != tt.want.Exec || (len(c.applied) == 0) != got.IsZero() {
-			t.Errorf("%s: got the route %+v, and applied %q:\n%s", name, got, c.applied, s.output)
-		}
-	}
-}
-
-func TestMaintenanceNeedsNoExecIfSSHIsAllowed(t *testing.T) {
-	c := newCluster(t, fault{id: "aa", steps: []report.Remedy{step("etcd-nospace --etcd-via exec")}, cure: "etcd-nospace"})
-	s := c.session(t, true, "y")
-	s.View.Node.SSH.On = true
-	s.Guide(t.Context())
-	if want := []string{"ktriage fix etcd-nospace"}; !slices.Equal(c.applied, want) {
-		t.Errorf("applied %q, want %q:\n%s", c.applied, want, s.output)
 	}
 }

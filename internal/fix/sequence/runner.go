@@ -206,7 +206,7 @@ func (s Step) Next() command.Fix {
 	if _, err := os.Stat(s.RecipePlan); !isRecipe || s.State != Started || err != nil {
 		return s.Fix.Fix
 	}
-	return command.Fix{Action: &edit.Resumption{File: s.RecipePlan, Access: recipe.Access}, Route: command.Route{Exec: s.Fix.Route.Exec}}
+	return command.Fix{Action: &edit.Resumption{File: s.RecipePlan, Access: recipe.Access}, Route: s.Fix.Route}
 }
 
 // Undo takes back the edits of a plan, the last one first. Recipes stay in effect. It can be repeated after an interruption.

@@ -64,7 +64,7 @@ func topOf(ctx context.Context, env *run.Env, o *run.Origin, rec *capture.Record
 			}
 		}
 		why = gap
-		if lacksCertificate := !access.Credentials && access.Origin == etcd.FromCluster; lacksCertificate && gap.Reason == collectors.Forbidden && gap.Scheme() == "etcd" && !isRelayed {
+		if access.LacksCertificate(gap) && !isRelayed {
 			why = gap.With("read the keys on a control-plane node: ktriage etcd top --ssh")
 			why.Detail = "this machine has no client certificate for etcd"
 		}

@@ -60,6 +60,11 @@ func (c *Console) Passing(format string, args ...any) {
 	fmt.Fprintln(c.PassingTo, notePrefix+c.printable(fmt.Sprintf(format, args...)))
 }
 
+// HasColor reports whether standard output is a terminal that should get colours.
+func (c *Console) HasColor() bool {
+	return c.StdoutTTY && !c.NoColor && c.Getenv("NO_COLOR") == "" && c.Getenv("TERM") != "dumb"
+}
+
 // Done writes the result of an edit to standard output. A person gets it as the result of a recipe or of a problem's plan.
 // The text must be free of control characters.
 func (c *Console) Done(result string) {
@@ -67,7 +72,7 @@ func (c *Console) Done(result string) {
 		fmt.Fprintln(c.Stdout, "done: "+result)
 		return
 	}
-	screen := layout.Screen{Color: c.Getenv("NO_COLOR") == "" && c.Getenv("TERM") != "dumb" && !c.NoColor}
+	screen := layout.Screen{Color: c.HasColor()}
 	fmt.Fprintf(c.Stdout, "\n%s  %s\n", screen.Paint(layout.Good, "DONE"), result)
 }
 

@@ -133,8 +133,7 @@ func NewStatus(s *collectors.Snapshot, source string, deep bool, findings []chec
 		d.SplitBrain = m.Split.String()
 	}
 	access, _ := etcd.HowReached.One(s)
-	wasNotGivenAccess := access.Origin == etcd.FromCluster && !access.Credentials
-	d.FromMetrics = !m.Listed && wasNotGivenAccess && m.Why.Reason == collectors.Forbidden
+	d.FromMetrics = !m.Listed && access.LacksCertificate(m.Why)
 	if roster, _ := etcd.WhoIsWho.One(s); !m.Listed && !(d.FromMetrics && roster.Complete) { // the metrics name all members from 3.6
 		d.gap("etcd", "the member list", m.Why)
 	}
