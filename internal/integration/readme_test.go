@@ -97,7 +97,7 @@ func checkShownRuns(t *testing.T, file string) {
 	}
 }
 
-// shownReplay is a place in a guide for the default report on a recording.
+// shownReplay is a place in a guide for the default report on a recording, without the table of components.
 var shownReplay = regexp.MustCompile(`(?s)(<!-- replay: (\S+) -->\n).*?(<!-- /replay -->)`)
 
 func TestPagesShowTheReportsOfRecordings(t *testing.T) {
@@ -114,7 +114,8 @@ func TestPagesShowTheReportsOfRecordings(t *testing.T) {
 			m := shownReplay.FindStringSubmatch(s)
 			var r report.Report
 			judgeRecording(t, recordingsDir+m[2]+".tar.gz", &r)
-			return m[1] + "```\n" + asText(t, &r, render.Options{}) + "```\n" + m[3]
+			problem, _, _ := strings.CutLast(asText(t, &r, render.Options{}), "\n\n")
+			return m[1] + "```\n" + problem + "\n```\n" + m[3]
 		})
 		if diff := cmp.Diff(want, string(page)); diff != "" && !*update {
 			t.Errorf("%s shows another report (-recording +page); run make docs:\n%s", file, diff)
