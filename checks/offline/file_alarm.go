@@ -37,6 +37,8 @@ func judgeAlarms(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	switch {
 	case len(s.Alarms) == 0:
 		p.OK(t, "no alarm is stored")
+	case s.Damage != "": // etcd-file-integrity has the problem that matters
+		p.Info(t, "the corrupt database also holds the alarm %s", s.Alarms[max(corrupt, 0)])
 	case corrupt >= 0:
 		p.Critical(t, "the database holds the alarm %s", s.Alarms[corrupt]).About(fileRef(s)).
 			Note(checks.NoteReason, "the member's data differed from that of its peers").
@@ -44,8 +46,17 @@ func judgeAlarms(p *checks.Pass, t collectors.Target, s etcdfile.Summary) {
 	default:
 		p.Critical(t, "the database holds the alarm %s", s.Alarms[0]).About(fileRef(s)).
 			Note(checks.NoteReason, "of %s, %s and %s is free pages", checks.Bytes(s.Allocated), largestUse(s), checks.Bytes(s.Allocated-s.InUse)).
+			Note(checks.NoteReason, "the file %s: revision %d, %s", integrityOf(s), s.Revision, checks.Count(s.Keys, "key")).
 			Observes(condition.NoSpaceAlarm)
 	}
+}
+
+// integrityOf is for a file without damage.
+func integrityOf(s etcdfile.Summary) string {
+	if s.Checksum {
+		return "is intact"
+	}
+	return "has consistent pages, but no checksum"
 }
 
 // largestUse names the data that takes the most space, which decides between deleting and compacting.

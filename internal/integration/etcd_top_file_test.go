@@ -31,6 +31,9 @@ func TestEtcdFiles(t *testing.T) {
 		return name
 	}
 	whole, cut := write("backup", b), write("cut", b[:len(b)/2])
+	flipped := bytes.Clone(b)
+	flipped[len(b)-1] ^= 1
+	changed := write("changed.db", flipped)
 	data, capture := filepath.Join(dir, "data"), filepath.Join(dir, "capture.tar.gz")
 	write("data/member/snap/db", b[:len(b)-32])
 	write("data/member/wal/0000000000000000-0000000000000000.wal", []byte("s3cret: no space left on device\n"))
@@ -44,6 +47,9 @@ func TestEtcdFiles(t *testing.T) {
 		{"doctor", capture, culprit, 2},
 		{"doctor --full", data, `"/registry/secrets/shop/db" cannot be decoded`, 2},
 		{"doctor", cut, "corrupt: truncated", 2},
+		{"doctor", cut, "ktriage doctor SNAPSHOT", 2},
+		{"doctor", whole, "The file is intact: revision", 2},
+		{"doctor", changed, "CRITICAL changed.db: database file is corrupt", 2},
 		{"doctor", compressed, "unpack it", 3},
 		{"doctor -o json --from demo", whole, "the database holds the alarm NOSPACE", 2},
 		{"etcd top", whole, "SHA-256 matches", 0},
