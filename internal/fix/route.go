@@ -34,10 +34,7 @@ func (c *RouteChooser) Open(ctx context.Context, source *run.Options, noRoute *s
 		hangUp, err := takeRoute(ctx, c.Env, source, c.taken)
 		return c.taken, hangUp, err
 	}
-	var allowed command.Route
-	if c.Allowed != nil {
-		allowed = c.Allowed()
-	}
+	allowed := c.allowed()
 	unasked := slices.DeleteFunc(slices.Clone(noRoute.Routes), func(route command.Route) bool { return !allowed.Overlaps(route) })
 	others := slices.DeleteFunc(slices.Clone(noRoute.Routes), allowed.Overlaps)
 	var unsaid error = noRoute // why the next question is asked
@@ -68,6 +65,30 @@ func (c *RouteChooser) Open(ctx context.Context, source *run.Options, noRoute *s
 		c.ruledOut, c.loginErr, unsaid = c.ruledOut.Join(route), err, err
 	}
 	return command.Route{}, nil, c.withCommands(noRoute, commandFor)
+}
+
+// OpenRelay makes a source reach etcd through the node that a plan names. If that is not allowed or its login fails, it takes
+// another node that is allowed.
+func (c *RouteChooser) OpenRelay(ctx context.Context, source *run.Options, planned command.Route) (hangUp func(), err error) {
+	allowed := c.allowed()
+	err = errors.New("the step reaches etcd through a node, which needs --ssh")
+	if planned.Beyond(allowed).IsZero() {
+		if hangUp, err = takeRoute(ctx, c.Env, source, planned); err == nil {
+			return hangUp, nil
+		}
+	}
+	others := command.Route{SSH: allowed.SSH, Hosts: allowed.Hosts}.Beyond(planned)
+	if others.IsZero() || ctx.Err() != nil {
+		return nil, err
+	}
+	return takeRoute(ctx, c.Env, source, others)
+}
+
+func (c *RouteChooser) allowed() command.Route {
+	if c.Allowed == nil {
+		return command.Route{}
+	}
+	return c.Allowed()
 }
 
 func routeQuestion(route command.Route) string {

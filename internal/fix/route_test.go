@@ -3,6 +3,7 @@ package fix
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,18 +14,18 @@ import (
 	"github.com/ktriage/ktriage/remediate/session"
 )
 
-// refuseLogins replaces ssh with a program that fails, and returns a function that counts its runs.
-func refuseLogins(t *testing.T) (attempts func() int) {
+// refuseLogins replaces ssh with a program that fails, and returns a function that lists the destinations of its runs.
+func refuseLogins(t *testing.T) (attempts func() []string) {
 	dir := t.TempDir()
 	log := filepath.Join(dir, "log")
-	script := "#!/bin/sh\necho >>'" + log + "'\necho 'ops@cp-1: Permission denied (publickey).' >&2\nexit 255\n"
+	script := "#!/bin/sh\nuntil [ $1 = -- ]; do shift; done\necho $2 >>'" + log + "'\necho 'ops@cp-1: Permission denied (publickey).' >&2\nexit 255\n"
 	if err := os.WriteFile(filepath.Join(dir, "ssh"), []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", dir)
-	return func() int {
+	return func() []string {
 		lines, _ := os.ReadFile(log)
-		return len(lines)
+		return strings.Fields(string(lines))
 	}
 }
 
@@ -84,9 +85,28 @@ func TestTheRouteToEtcdIsChosenOnceForAllSteps(t *testing.T) {
 					t.Errorf("question %d is %q, want %q", i+1, questions[i], want)
 				}
 			}
-			if got := logins(); got != tt.wantLogins {
+			if got := len(logins()); got != tt.wantLogins {
 				t.Errorf("got %d logins, want %d", got, tt.wantLogins)
 			}
 		})
+	}
+}
+
+func TestARelayedStepTriesOnlyTheAllowedNodes(t *testing.T) {
+	for name, tt := range map[string]struct {
+		allowed command.Route
+		want    []string
+	}{
+		"the plan's node comes first": {command.OverSSH("cp-3", "cp-1"), []string{"cp-1", "cp-3"}},
+		"it is not tried twice":       {command.OverSSH("cp-1"), []string{"cp-1"}},
+		"another node replaces it":    {command.OverSSH("cp-2"), []string{"cp-2"}},
+		"no login is allowed":         {command.Route{Exec: true}, nil},
+	} {
+		logins := refuseLogins(t)
+		env := &run.Env{Console: console.Console{Stderr: new(strings.Builder), Getenv: func(string) string { return "" }}}
+		routes := RouteChooser{Env: env, Allowed: func() command.Route { return tt.allowed }}
+		if _, err := routes.OpenRelay(t.Context(), new(run.Options), command.OverSSH("cp-1")); err == nil || !slices.Equal(logins(), tt.want) {
+			t.Errorf("%s: got the logins %q and the error %v, want %q and an error", name, logins(), err, tt.want)
+		}
 	}
 }

@@ -67,16 +67,15 @@ func (x *Fixer) Engine(limits Limits, configured run.Options, routes *RouteChoos
 
 // applyByRoute applies a step by its own route. If it has none and cannot reach etcd, it is repeated by another.
 func (x *Fixer) applyByRoute(ctx context.Context, action edit.Action, plan *console.Console, routes *RouteChooser) error {
-	route := x.step.Route
-	if route.SSH && isRelayed(action) {
-		hangUp, err := takeRoute(ctx, x.Env, &x.Source, route)
+	if x.step.IsRelayed() {
+		hangUp, err := routes.OpenRelay(ctx, &x.Source, x.step.Route)
 		if err != nil {
 			return err
 		}
 		defer hangUp()
 		return x.applyAsStep(ctx, action, nil, plan)
 	}
-	err := x.applyAsStep(ctx, action, route.Hosts, plan)
+	err := x.applyAsStep(ctx, action, x.step.Route.Hosts, plan)
 	noRoute, isUnreached := errors.AsType[*session.NoRoute](err)
 	if !isUnreached {
 		return err
@@ -91,13 +90,6 @@ func (x *Fixer) applyByRoute(ctx context.Context, action edit.Action, plan *cons
 	}
 	defer hangUp()
 	return x.applyAsStep(ctx, action, nil, plan)
-}
-
-// isRelayed reports whether an action runs on this machine, and uses the host of --ssh only as a way to etcd.
-func isRelayed(action edit.Action) bool {
-	_, isResumed := action.(*edit.Resumption)
-	recipe, isRecipe := action.(*edit.Recipe)
-	return isResumed || (isRecipe && recipe.ID != edit.ReplaceMember)
 }
 
 // applyAsStep is [Fixer.Apply] for a step of the plan that has a console. The notes of a brief step follow its result.

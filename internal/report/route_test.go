@@ -8,6 +8,7 @@ import (
 	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/checks/condition"
 	"github.com/ktriage/ktriage/collectors"
+	"github.com/ktriage/ktriage/internal/analysis/command"
 	"github.com/ktriage/ktriage/internal/judge"
 	"github.com/ktriage/ktriage/internal/report"
 )
@@ -34,6 +35,7 @@ func TestACommandReachesEtcdThroughANodeThatTheRunLoggedInTo(t *testing.T) {
 		rep := report.New(report.Run{
 			Snapshot: snap, Checks: all, Findings: r.Findings, Diagnosis: r.Diagnosis,
 			Views: map[string]*collectors.Snapshot{"": snap, "cp-1": node}, Logins: map[string]string{"cp-1": tt.login},
+			Connection: command.Connection{Own: []command.Flag{{Name: "etcd-via", Value: "exec"}}},
 		})
 		var got string
 		for _, p := range rep.Problems {
@@ -41,7 +43,7 @@ func TestACommandReachesEtcdThroughANodeThatTheRunLoggedInTo(t *testing.T) {
 				got += fmt.Sprintln(step.Command)
 			}
 		}
-		if !strings.Contains(got, tt.want) {
+		if !strings.Contains(got, tt.want+"\n") {
 			t.Errorf("%s: no %q in:\n%s", tt.name, tt.want, got)
 		}
 	}

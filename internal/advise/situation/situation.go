@@ -122,6 +122,9 @@ func (x Situation) Step(r checks.Remedy) (advice.Step, bool) {
 		s.Place.Kind = r.Where
 	}
 	at, onNode := x.At, s.Place.OnNode() || r.On != ""
+	if !onNode && slices.ContainsFunc(s.Line.Calls, func(c command.Call) bool { return x.routeToEtcd(c).SSH }) {
+		at.Connection = at.Connection.Without("etcd-via").Without("host-root") // the run's exec has failed, and the node has its own root
+	}
 	at.Flags = func(c command.Call) []string {
 		_, f := x.forecast(s.Line)
 		if onNode {

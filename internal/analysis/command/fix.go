@@ -26,6 +26,13 @@ func (f Fix) Args() Args {
 	return args
 }
 
+// IsRelayed reports whether the fix runs on this machine, and uses the host of --ssh only as a way to etcd.
+func (f Fix) IsRelayed() bool {
+	_, isResumed := f.Action.(*edit.Resumption)
+	recipe, isRecipe := f.Action.(*edit.Recipe)
+	return f.Route.SSH && (isResumed || (isRecipe && recipe.ID != edit.ReplaceMember))
+}
+
 // Bound returns the fix as [Bind] prints it.
 func (f Fix) Bound(clusterID string) Fix {
 	if f.Args().needsClusterID() {

@@ -71,7 +71,7 @@ func (l *Loop) drawUnfinished(record *sequence.Record) {
 }
 
 func (l *Loop) resume(ctx context.Context, record *sequence.Record) (proof.Result, error) {
-	if err := l.allowRoute(ctx, record.Route(), l.resumeCommand(record)); err != nil {
+	if err := l.allowRoute(ctx, record.RouteToResume(l.AllowedRoute()), l.resumeCommand(record)); err != nil {
 		return proof.Result{}, err
 	}
 	runner := l.newRunner()

@@ -171,6 +171,16 @@ func (r *Record) Route() (route command.Route) {
 	return route
 }
 
+// RouteToResume is [Record.Route] for an operator who has allowed a route. Any node that it has will do as a way to etcd.
+func (r *Record) RouteToResume(allowed command.Route) (route command.Route) {
+	for _, step := range r.Steps {
+		if !allowed.SSH || !step.Fix.IsRelayed() {
+			route = route.Join(step.Fix.Route)
+		}
+	}
+	return route
+}
+
 // HasStarted reports whether any step may have changed something.
 func (r *Record) HasStarted() bool {
 	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.State != Pending })

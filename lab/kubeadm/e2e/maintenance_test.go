@@ -53,9 +53,16 @@ func TestMaintenance(t *testing.T) {
 		})
 	}
 	t.Run("full etcd", func(t *testing.T) {
+		must(t, desk.Run(ctx, "kubectl run unplaced --image=none --overrides='"+`{"spec":{"nodeSelector":{"pool":"none"}}}`+"'"))
+		defer func() { must(t, desk.Run(ctx, "kubectl delete pod unplaced")) }()
+		must(t, desk.Run(ctx, "ktriage doctor --window 1s >/dev/null || true; kubectl label node cp-2 rack=b"))
 		must(t, lab.Nodes[0].Run(ctx, raiseNoSpace))
-		typed(t, desk, onTerminal("ktriage fix --ssh", "y")+"; true", 0, "FIXED", "/var/lib/ktriage/snapshots/")
-		typed(t, desk, "ktriage doctor /var/lib/ktriage/snapshots/*.db; kubectl create configmap writable", 0, "NOSPACE")
+		typed(t, desk, "time "+onTerminal("ktriage fix --ssh", "y")+"; true", 0, "FIXED", "/var/lib/ktriage/snapshots/")
+		typed(t, desk, "ktriage doctor /var/lib/ktriage/snapshots/*.db; kubectl create configmap writable", 0, "NOSPACE", "is intact")
+
+		must(t, lab.Nodes[0].Run(ctx, raiseNoSpace))
+		report := typed(t, desk, "ktriage doctor --ssh=cp-2,cp-3", 2, "ktriage etcd status --ssh=cp-")
+		typed(t, desk, "time "+problemCommand.FindString(report)+" --yes; true", 0, "FIXED")
 	})
 	t.Run("chart", func(t *testing.T) { testScheduledBackup(t, lab) })
 
