@@ -27,7 +27,7 @@ var fileIntegrity = &checks.Check{
 			Risk:    checks.ReadOnly,
 		},
 		{Title: "use another copy of the data: save a new snapshot if the members are healthy, or else take an older one", Risk: checks.Safe},
-		{Title: "check that copy", Command: "{ktriage doctor {snapshot}}", Risk: checks.ReadOnly, Role: checks.Verify},
+		{Title: "check that copy", Command: "ktriage doctor {snapshot}", Risk: checks.ReadOnly, Role: checks.Verify},
 	},
 	Run: eachFile(judgeIntegrity),
 }
