@@ -61,7 +61,10 @@ func TestMaintenance(t *testing.T) {
 		typed(t, desk, "ktriage doctor /var/lib/ktriage/snapshots/*.db; kubectl create configmap writable", 0, "NOSPACE", "is intact")
 
 		must(t, lab.Nodes[0].Run(ctx, raiseNoSpace))
-		report := typed(t, desk, "ktriage doctor --ssh=cp-2,cp-3", 2, "ktriage etcd status --ssh=cp-")
+		report := typed(t, desk, "ktriage doctor --ssh=cp-2,cp-3", 2)
+		if strings.Contains(report, "--etcd-via") {
+			t.Error("the report suggests exec, although the run has used SSH")
+		}
 		typed(t, desk, "time "+problemCommand.FindString(report)+" --yes; true", 0, "FIXED")
 	})
 	t.Run("chart", func(t *testing.T) { testScheduledBackup(t, lab) })
