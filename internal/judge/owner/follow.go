@@ -43,6 +43,9 @@ func Follow(s *collectors.Snapshot, findings []checks.Finding, problems []diagno
 			f.Revise().Attach(identity.Followed{From: x.finding})
 			adoptWorkload(findings, f, x.Workload.Ref)
 			x.deferToNodes(findings, f, cause)
+			if x.isOnlyNotReady(cause) {
+				deferToOutage(findings, problems, f, leasesOf(s, *x.Pod))
+			}
 			f.Revise().Attach(x.as(x.roleAsCause(), cause))
 		case t.duty.isOfRole() && !x.isGuess():
 			x.describe(f, cause)
@@ -267,22 +270,5 @@ func adoptWorkload(findings []checks.Finding, cause *checks.Finding, w c.Ref) {
 		if f.Status.Bad() && f.Observation.Kind == c.WorkloadUnavailable && slices.Equal(f.Values(c.Owner), []string{w.String()}) {
 			diagnose.Explain(cause, f, w.String())
 		}
-	}
-}
-
-// deferToNodes puts a finding below the NotReady nodes that have all the pods of its controller. The node lifecycle controller
-// marks every pod of such a node as not Ready, so a workload without a defect needs no repair of its own.
-func (x examined) deferToNodes(findings []checks.Finding, effect *checks.Finding, cause fault) {
-	if x.Pod == nil || x.Pod.State != operator.NotReady || cause.defect != NoDefect || x.isGuess() {
-		return
-	}
-	notReady := func(node string) int {
-		return slices.IndexFunc(findings, func(f checks.Finding) bool {
-			isAboutNode := f.Target.Name == node || slices.Contains(f.Values(c.Node), node)
-			return f.Status.Bad() && f.Observation.Kind == c.NodeNotReady && !f.Observation.Logged && isAboutNode
-		})
-	}
-	if i := notReady(x.Pod.Node); i >= 0 && !slices.ContainsFunc(x.Nodes, func(node string) bool { return notReady(node) < 0 }) {
-		diagnose.Explain(&findings[i], effect, "Node "+x.Pod.Node)
 	}
 }
