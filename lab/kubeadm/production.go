@@ -71,8 +71,9 @@ install -d -m 700 -o etcd -g etcd /var/lib/etcd
 find /etc/kubernetes /etc/cni/net.d -type f -exec chmod 600 {} +
 `
 
-// finishProduction follows kubeadm init.
+// finishProduction follows kubeadm init, which can end before keepalived holds the control-plane endpoint.
 const finishProduction = `chmod 600 /var/lib/kubelet/config.yaml /usr/lib/systemd/system/kubelet.service{,.d/*}
+timeout 60 sh -c 'until kubectl --request-timeout=2s get --raw /readyz; do sleep 0.5; done'
 kubectl create clusterrolebinding oidc-operators --clusterrole=view --group=oidc:operators
 kubectl create clusterrolebinding service-proxy --clusterrole=system:node-proxier --user=service-proxy
 (umask 077; kubeadm kubeconfig user --client-name=service-proxy --config kubeadm.yaml >/etc/service-proxy/kubeconfig)
