@@ -29,6 +29,8 @@ type Run struct {
 	Snapshot *collectors.Snapshot
 	// Views are the snapshots of a run with several viewpoints, by node. Snapshot is one of them.
 	Views map[string]*collectors.Snapshot
+	// Collected has the snapshots of all passes, by viewpoint.
+	Collected map[string][]*collectors.Snapshot
 	// ForSteps is Snapshot with what the run has read in place of read-only steps. It may be nil.
 	ForSteps *collectors.Snapshot
 	// Owners, if set, looks up the owners of the object that a repair edits.
@@ -104,6 +106,7 @@ func (r Run) seenFrom(f checks.Finding) situation.Run {
 	return situation.Run{
 		Snapshot:   snapshot,
 		NodeViews:  nodeViews,
+		Collected:  r.Collected,
 		Findings:   r.Findings,
 		Kind:       situation.Distribution(snapshot, r.Distribution),
 		Connection: r.Connection,

@@ -19,6 +19,7 @@ func (r Run) forPlanner(observed []checks.Finding, functions []function.Status) 
 		Views:        r.Views,
 		ForSteps:     r.ForSteps,
 		Owners:       r.Owners,
+		Collected:    r.Collected,
 		IsLive:       r.Source == "live" || r.Source == "node",
 		Checks:       r.Checks,
 		OwnChecks:    r.Own,

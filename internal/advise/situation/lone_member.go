@@ -74,7 +74,12 @@ func (x Situation) mayHaveUnlistedPeers(members roster, e recovery.RunEvidence) 
 			endpoint = files.Endpoint
 		}
 	}
-	return endpoint != "" && !slices.ContainsFunc(x.views(), func(view *collectors.Snapshot) bool {
+	// Other rules do not read those passes, so one counts only if the endpoint gave it no response.
+	unanswered := slices.DeleteFunc(slices.Clone(x.Collected[members[0].node]), func(pass *collectors.Snapshot) bool {
+		_, gap := cluster.Version.One(pass)
+		return gap == nil || (gap.Reason != collectors.Unreachable && gap.Reason != collectors.Timeout)
+	})
+	return endpoint != "" && !slices.ContainsFunc(slices.Concat(x.views(), unanswered), func(view *collectors.Snapshot) bool {
 		access, _ := cluster.HowReached.One(view)
 		server, err := url.Parse(access.Server)
 		hasExpired := func(end time.Time) bool { return !end.IsZero() && end.Before(view.At) }

@@ -83,6 +83,21 @@ func TestTheFirstNodeIsRestoredOnlyIfNoOtherMayWork(t *testing.T) {
 			t.Errorf("%s: got %+v", name, steps)
 		}
 	}
+
+	// Over SSH, the node asks the endpoint in a pass of its own.
+	ofNode := answers{
+		host.NodeURL: node, host.FilesURL: host.Files{Endpoint: shared},
+		host.DisksURL: host.Disks{Etcd: &host.EtcdData{Path: "/var/lib/etcd", Damage: "invalid database"}},
+	}.view(t)
+	for reply, restores := range map[string]bool{"gap: unreachable: connection refused": true, `{"gitVersion":"v1.38.0"}`: false} {
+		script := fmt.Appendf(nil, "-- get config:/cluster --\n{\"server\":\"https://%s\"}\n-- get kube:/version --\n%s\n", shared, reply)
+		source := capture.NewScript(ofNode.At, 0, txtar.Parse(script))
+		pass := collectors.Collect(t.Context(), source, ofNode.At, 0, collectors.Options{}, cluster.HowReached, cluster.Version).Snapshot
+		steps := restoreSteps(Run{Snapshot: ofNode, Collected: map[string][]*collectors.Snapshot{"cp-1": {ofNode, pass}}})
+		if runs(steps, "restore-runbook") != restores {
+			t.Errorf("after the reply %s: got %+v", reply, steps)
+		}
+	}
 }
 
 func TestAMachineThatMayBeUpHasNotVanished(t *testing.T) {

@@ -44,7 +44,9 @@ import (
 type Run struct {
 	Snapshot *collectors.Snapshot
 	// NodeViews are the snapshots of the nodes, in a run with several viewpoints.
-	NodeViews  []*collectors.Snapshot
+	NodeViews []*collectors.Snapshot
+	// Collected has the snapshots of all passes, by node. Over SSH, a node asks the API server in a pass of its own.
+	Collected  map[string][]*collectors.Snapshot
 	Findings   []checks.Finding // all of them, before suppression
 	Kind       cluster.Identity
 	Connection command.Connection
