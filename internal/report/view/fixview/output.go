@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ktriage/ktriage/checks"
 	"github.com/ktriage/ktriage/internal/ui/layout"
 	"github.com/ktriage/ktriage/internal/ui/term"
 )
@@ -16,7 +17,7 @@ func Output(s *layout.Screen, lead, text string) {
 }
 
 // Abridged adds what a command has printed, beside a painted lead. Its clauses become sentences. A unified diff keeps every
-// changed line, and one unchanged line on each side. A command or an indented line is not wrapped.
+// changed line, and one unchanged line on each side. Identical passages are counted. A command or an indented line is not wrapped.
 func Abridged(s *layout.Screen, lead, text string) {
 	for _, line := range abridge(text) {
 		item, isItem := strings.CutPrefix(line.text, "- ")
@@ -61,7 +62,7 @@ func abridge(text string) (lines []outputLine) {
 			end++
 		}
 		lines = append(lines, outputLine{diffHeading(rest[0], rest[1]), heading})
-		lines = append(lines, nearChanges(rest[3:end])...)
+		lines = append(lines, joinPassages(nearChanges(rest[3:end]))...)
 		rest = rest[end:]
 	}
 	return lines
@@ -93,24 +94,42 @@ func diffHeading(oldLine, newLine string) string {
 	return "From " + oldName + " to " + newName + ":"
 }
 
-// nearChanges returns the changed lines of some hunks with their neighbours, and marks each gap between them.
-func nearChanges(hunks []string) (lines []outputLine) {
-	hasGap := false
+// nearChanges returns the passages of some hunks: the changed lines, with their neighbours.
+func nearChanges(hunks []string) (passages [][]outputLine) {
+	hasGap := true
 	for i, line := range hunks {
 		neighbourhood := hunks[max(0, i-1):min(len(hunks), i+2)]
 		if strings.HasPrefix(line, "@") || !slices.ContainsFunc(neighbourhood, isChange) {
-			hasGap = len(lines) > 0
+			hasGap = true
 			continue
 		}
 		if hasGap {
-			lines = append(lines, outputLine{" …", unchanged})
-			hasGap = false
+			passages, hasGap = append(passages, nil), false
 		}
+		role, last := unchanged, len(passages)-1
 		if isChange(line) {
-			lines = append(lines, outputLine{line, changed})
-		} else {
-			lines = append(lines, outputLine{line, unchanged})
+			role = changed
 		}
+		passages[last] = append(passages[last], outputLine{line, role})
+	}
+	return passages
+}
+
+// joinPassages marks each gap between passages. Of identical ones in a row, such as one for each of twenty webhooks, it shows the first.
+func joinPassages(passages [][]outputLine) (lines []outputLine) {
+	for len(passages) > 0 {
+		same := 1
+		for same < len(passages) && slices.Equal(passages[same], passages[0]) {
+			same++
+		}
+		if len(lines) > 0 {
+			lines = append(lines, outputLine{" …", unchanged})
+		}
+		lines = append(lines, passages[0]...)
+		if same > 1 {
+			lines = append(lines, outputLine{" … and the same in " + checks.Count(same-1, "more place"), changed})
+		}
+		passages = passages[same:]
 	}
 	return lines
 }

@@ -1,6 +1,7 @@
 package fixview
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/ktriage/ktriage/internal/ui/layout"
@@ -27,5 +28,28 @@ Restarts etcd.
 	var s layout.Screen
 	if Abridged(&s, "", text); s.String() != want {
 		t.Errorf("got\n%swant\n%s", &s, want)
+	}
+}
+
+func TestIdenticalPassagesAreCounted(t *testing.T) {
+	hunk := func(above string) string {
+		return "@@ -1,3 +1,3 @@\n " + above + "\n-failurePolicy: Fail\n+failurePolicy: Ignore\n matchPolicy: Exact\n"
+	}
+	s := &layout.Screen{Width: 80}
+	Abridged(s, "", "--- guard\n+++ guard\n"+strings.Repeat(hunk("port: 443"), 20)+hunk("port: 8443"))
+	want := `In guard:
+ port: 443
+-failurePolicy: Fail
++failurePolicy: Ignore
+ matchPolicy: Exact
+ … and the same in 19 more places
+ …
+ port: 8443
+-failurePolicy: Fail
++failurePolicy: Ignore
+ matchPolicy: Exact
+`
+	if got := s.String(); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }
