@@ -48,7 +48,7 @@ var (
 
 // replaceOdd follows previewReplacement where the members' data differs.
 var replaceOdd = checks.Remedy{
-	Title:  "rebuild the member that differs from the majority, on that member's node; the command shows its plan first",
+	Title:  "rebuild the member that differs from the majority, on that member's node",
 	Action: command.ReplaceMember(),
 	Risk:   checks.Disruptive,
 	Cost:   effect.Harmless,

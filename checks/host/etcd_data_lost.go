@@ -62,7 +62,7 @@ var (
 	}
 	// RebuildFromPeers replaces the data of the node's etcd member.
 	RebuildFromPeers = checks.Remedy{
-		Title:  "rebuild the etcd member from the other members; the command shows its plan first",
+		Title:  "rebuild the etcd member from the other members",
 		Action: command.ReplaceMember(), When: effect.QuorumHolds,
 		Risk: checks.Disruptive, Where: effect.Node,
 	}
