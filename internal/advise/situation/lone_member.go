@@ -74,17 +74,37 @@ func (x Situation) mayHaveUnlistedPeers(members roster, e recovery.RunEvidence) 
 			endpoint = files.Endpoint
 		}
 	}
-	// Other rules do not read those passes, so one counts only if the endpoint gave it no response.
-	unanswered := slices.DeleteFunc(slices.Clone(x.Collected[members[0].node]), func(pass *collectors.Snapshot) bool {
-		_, gap := cluster.Version.One(pass)
-		return gap == nil || (gap.Reason != collectors.Unreachable && gap.Reason != collectors.Timeout)
-	})
-	return endpoint != "" && !slices.ContainsFunc(slices.Concat(x.views(), unanswered), func(view *collectors.Snapshot) bool {
+	return endpoint != "" && !slices.ContainsFunc(slices.Concat(x.views(), x.unansweredPasses(members[0].node)), func(view *collectors.Snapshot) bool {
+		if _, gap := cluster.Version.One(view); gap != nil && slices.Contains(failuresBeforeRequest, gap.Kind) {
+			return false
+		}
 		access, _ := cluster.HowReached.One(view)
 		server, err := url.Parse(access.Server)
 		hasExpired := func(end time.Time) bool { return !end.IsZero() && end.Before(view.At) }
 		return err == nil && server.Host == endpoint && !slices.ContainsFunc([]time.Time{access.ClientUntil, access.TokenUntil, access.CAUntil}, hasExpired)
 	})
+}
+
+// failuresBeforeRequest do not show whether the servers behind an endpoint work.
+var failuresBeforeRequest = []collectors.Kind{
+	collectors.DNSFailure, collectors.CertExpired, collectors.CertNotYetValid, collectors.CertUntrusted, collectors.CertNameMismatch,
+	collectors.ClientCertRejected,
+}
+
+// unansweredPasses returns the passes in which a node has asked the API server in vain. There are none if any viewpoint got a response.
+func (r Run) unansweredPasses(node string) (unanswered []*collectors.Snapshot) {
+	for viewpoint, passes := range r.Collected {
+		for _, pass := range passes {
+			_, gap := cluster.Version.One(pass)
+			if gap == nil {
+				return nil
+			}
+			if viewpoint == node && gap.TargetFailed() {
+				unanswered = append(unanswered, pass)
+			}
+		}
+	}
+	return unanswered
 }
 
 // comparesMembers reports whether a step only compares the hashes of the members' data.

@@ -89,13 +89,25 @@ func TestTheFirstNodeIsRestoredOnlyIfNoOtherMayWork(t *testing.T) {
 		host.NodeURL: node, host.FilesURL: host.Files{Endpoint: shared},
 		host.DisksURL: host.Disks{Etcd: &host.EtcdData{Path: "/var/lib/etcd", Damage: "invalid database"}},
 	}.view(t)
-	for reply, restores := range map[string]bool{"gap: unreachable: connection refused": true, `{"gitVersion":"v1.38.0"}`: false} {
+	pass := func(reply string) *collectors.Snapshot {
 		script := fmt.Appendf(nil, "-- get config:/cluster --\n{\"server\":\"https://%s\"}\n-- get kube:/version --\n%s\n", shared, reply)
 		source := capture.NewScript(ofNode.At, 0, txtar.Parse(script))
-		pass := collectors.Collect(t.Context(), source, ofNode.At, 0, collectors.Options{}, cluster.HowReached, cluster.Version).Snapshot
-		steps := restoreSteps(Run{Snapshot: ofNode, Collected: map[string][]*collectors.Snapshot{"cp-1": {ofNode, pass}}})
-		if runs(steps, "restore-runbook") != restores {
-			t.Errorf("after the reply %s: got %+v", reply, steps)
+		return collectors.Collect(t.Context(), source, ofNode.At, 0, collectors.Options{}, cluster.HowReached, cluster.Version).Snapshot
+	}
+	const refused, answered = "gap: unreachable: connection refused", `{"gitVersion":"v1.38.0"}`
+	for name, tt := range map[string]struct {
+		toNode, toWorkstation string
+		restores              bool
+	}{
+		"nobody gets a response":         {refused, refused, true},
+		"the node gets one":              {answered, refused, false},
+		"the workstation gets one":       {refused, answered, false},
+		"the name is not resolved":       {"gap: unreachable: the name api.example is not resolved: no such host", refused, false},
+		"the server's certificate fails": {"gap: unreachable: its certificate expired on 2026-01-01T00:00:00Z", refused, false},
+	} {
+		collected := map[string][]*collectors.Snapshot{"cp-1": {ofNode, pass(tt.toNode)}, "": {pass(tt.toWorkstation)}}
+		if steps := restoreSteps(Run{Snapshot: ofNode, Collected: collected}); runs(steps, "restore-runbook") != tt.restores {
+			t.Errorf("%s: got %+v", name, steps)
 		}
 	}
 }
