@@ -40,10 +40,14 @@ func deferToOutage(findings []checks.Finding, problems []diagnose.Problem, effec
 	isOwnLease := func(f checks.Finding) bool {
 		return f.Status.Bad() && f.Observation.Kind == c.LeaseNotRenewed && slices.Contains(own, f.Subject)
 	}
+	i := slices.IndexFunc(findings, isOwnLease)
+	if i < 0 {
+		return
+	}
 	for _, p := range problems {
 		isOfControlPlane := slices.Contains([]collectors.Component{collectors.Etcd, collectors.APIServer, collectors.Host}, p.Root.Target.Component)
 		explainsLease := slices.ContainsFunc(p.Symptoms, func(s diagnose.Symptom) bool { return isOwnLease(s.Finding) })
-		if i := slices.IndexFunc(findings, isOwnLease); i >= 0 && isOfControlPlane && explainsLease && p.Status() == checks.Critical {
+		if isOfControlPlane && explainsLease && p.Status() == checks.Critical {
 			diagnose.Explain(&findings[i], effect, findings[i].Subject.String())
 			return
 		}
